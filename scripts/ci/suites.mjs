@@ -86,6 +86,7 @@ export const SUITES = {
         'earlier-links',
         'plausible-values',
         'printed-suppression',
+        'stored-values',
         'unused-files',
         'way-back',
       ),

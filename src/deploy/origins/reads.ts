@@ -87,6 +87,10 @@ const READERS: { readonly [code in FindingCode]?: Reader } = {
   'RESOURCE-FAILED': readRejection,
   'ECS-TASK-SIZE': readTaskSize,
   'WRONG-PLATFORM': ({ tasks }) => ({ values: findValues(tasks, /^RuntimePlatform\./) }),
+  'ESSENTIAL-ENDED': (context) => {
+    const { values = [], ...others } = readLocated(context);
+    return { ...others, values: [...values, ...findValues(context.tasks, /\.Essential$/)] };
+  },
   'ECS-PORT': readPortMappings,
   'ECS-CONTAINER-DEPENDENCY': readCounterpart,
   'ECS-LOAD-BALANCER': readCounterpart,
@@ -149,6 +153,15 @@ function readRejection(context: ReadContext): Reads {
     );
     return { values: [...located, ...zones] };
   }
+  if (isFailureKind(cause?.detail, 'public-ip-not-supported'))
+    return { values: findValues(context.services, /\.(LaunchType|AssignPublicIp)$/) };
+  if (path.at(-1) === 'TargetGroupArn' && /target type/.test(cause?.reason ?? ''))
+    return {
+      values: [
+        ...located,
+        ...findValues([...context.tasks, ...context.targetGroups], /\.(NetworkMode|TargetType)$/),
+      ],
+    };
   if (located.length > 0 || !model || !cause || cause.source === 'engine')
     return readCounterpart(context);
   const at = path.length === 2 ? [...path, 'Properties'] : path;
@@ -305,6 +318,7 @@ function readNetworkPath(context: ReadContext): Reads {
     ...listAbsent(models, RULE_TYPES),
   ];
   return {
+    values: findValues(rules, /\.IpProtocol$/),
     references: [...references, ...peers],
     mismatch: [findValues(rules, /\.(From|To)Port$/), needed],
   };

@@ -21,6 +21,7 @@ interface ClosedPort {
  * Finds evidence that nothing listens on a port.
  *
  * @param neighbors - the other containers in the same network namespace
+ * @param port - 0 or NaN if it is unknown
  */
 export function findClosedPort(
   container: ResolvedContainer,
@@ -28,7 +29,7 @@ export function findClosedPort(
   port: number,
 ): ClosedPort | undefined {
   const { listener, process, ports: mapped, profile } = container;
-  if (listener.ports === undefined || mayServe(neighbors, port)) return undefined;
+  if (listener.ports === undefined || !(port > 0) || mayServe(neighbors, port)) return undefined;
   const { value: open, basis, evidence } = listener.ports;
   const isSecondPort = mapped.includes(port) && open.some((other) => mapped.includes(other));
   if (open.includes(port) || (isSecondPort && profile?.server === undefined)) return undefined;

@@ -37,7 +37,7 @@ export function simulateTargetCheck(
   if (listens === undefined && paths === undefined && !isObserved) assumeHealthy(context, check);
   const end = predictExit(target.definition, image, task);
   const endsAtMs = end === undefined ? null : addMs(startedAtMs, end.afterMs);
-  if (listens?.port !== undefined && listens.port !== target.port) {
+  if (listens?.port !== undefined && target.port > 0 && listens.port !== target.port) {
     return { ...REFUSED, untilMs: endsAtMs };
   }
   const opensAtMs = addMs(startedAtMs, listens?.afterMs ?? 0);

@@ -305,7 +305,8 @@ function findRoute(
   { account }: Pick<EcsContext, 'account'>,
   { loadBalancer, group, target }: CheckedTarget,
 ): Reachability {
-  if (target.interface === null) return OPEN;
+  // A port from an unresolved reference is not a number.
+  if (target.interface === null || !(target.port > 0)) return OPEN;
   const { subnet, securityGroups } = target.interface;
   const to = { subnets: [subnet], securityGroups };
   const facts = getNetworkTopology(account.other, account.ec2, account);

@@ -9,9 +9,9 @@ import { listStackModels } from '../../../runtime/loop/known-images.ts';
 import { listAllStacks, type World } from '../../../runtime/world/index.ts';
 import { describeDockerfileStep } from '../../checks/dockerfile-step.ts';
 import { listRequestedModels, type StackReport } from '../../documents/result-document.ts';
-import { recordUnknownResponses } from '../../origins/responses.ts';
 import { createStandInRecorder } from '../../origins/stand-ins.ts';
 import { toDependenceKey, traceFinding } from '../../origins/trace-finding.ts';
+import { recordUnknownValues } from '../../origins/unknown-values.ts';
 import { findRootName } from '../../planning/placeholder-survey.ts';
 import { isFirstSsmValue } from '../../planning/ssm-origins.ts';
 import type { StackTarget } from '../../targets/targets.ts';
@@ -33,8 +33,8 @@ export function addFindingOrigins(
     const models: StackModels = recordStandIns(
       new Map([...listStackModels(worlds), ...requested, ...listRequestedModels(report)]),
     );
-    const withResponses = report.findings.some(isErrorFinding)
-      ? recordUnknownResponses(models, listAllStacks(worlds))
+    const withUnknowns = report.findings.some(isErrorFinding)
+      ? recordUnknownValues(models, worlds)
       : models;
     const target = targets.find((one) => one.stackName === stackName);
     const root = findRootName(stackName, targets);
@@ -45,7 +45,7 @@ export function addFindingOrigins(
       const hasRun =
         (running.includes(stackName) && !breaksWorkingService(report.result)) ||
         finding.code === 'IMAGE-BUILD-FAILED';
-      const restsOn = traceFinding(finding, isErrorFinding(finding) ? withResponses : models, {
+      const restsOn = traceFinding(finding, isErrorFinding(finding) ? withUnknowns : models, {
         ...target,
         targets,
         hasRun,

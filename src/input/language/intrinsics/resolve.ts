@@ -8,6 +8,7 @@ import {
 } from '../../../base/common/index.ts';
 import { formatSubVariableError, MESSAGES } from '../messages.ts';
 import type { ReferenceResolver } from '../model.ts';
+import { CIDR_COUNT_MAX } from './cidr.ts';
 import {
   type IntrinsicCall,
   parseGetAtt,
@@ -50,7 +51,11 @@ function resolveCall({ name, argument }: IntrinsicCall, resolver: ReferenceResol
   const resolved = resolve(argument, resolver);
   const applied = apply(resolved);
   if (!('problem' in applied)) return applied.value;
-  const [, list] = Array.isArray(resolved) ? resolved : [];
+  const [block, list] = Array.isArray(resolved) ? resolved : [];
+  // AWS has resolved a dynamic reference by the time that a resource returns it as an attribute.
+  const isReturned = Array.isArray(argument) && isObject(argument[0]);
+  if (name === 'Fn::Cidr' && isReturned && String(block).startsWith('{{resolve:'))
+    return Array.from({ length: Math.min(Number(list) || 1, CIDR_COUNT_MAX) }, () => String(block));
   const takesList = name === 'Fn::Select' || name === 'Fn::Join';
   if (!takesList || !usesPlaceholder(argument, resolver)) throw createError(applied.problem);
   // The real value behind a placeholder could be a list of any length.
