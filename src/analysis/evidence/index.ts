@@ -40,13 +40,19 @@ export { inferImageBehavior } from './image-behavior.ts';
 export { toCamelCase, toPascalCase } from './key-casing.ts';
 export { NAMED_MEMBER, type NamedResource } from './named-resources.ts';
 export {
+  completeObservations,
+  listObserved,
+  type Observation,
+  observe,
+} from './observations.ts';
+export {
   findLastObservedOperation,
   isOperationStart,
   type ObservedOperation,
   type ObservedWait,
 } from './operation.ts';
 export { type Paste, readPaste } from './paste.ts';
-export { findPrintedCause } from './paste-cause.ts';
+export { findPrintedCause, type StatedCause } from './paste-cause.ts';
 export { inferPreconditionFailures, type ServiceResources } from './precondition-failures.ts';
 export {
   listNamedResources,

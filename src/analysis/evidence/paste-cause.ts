@@ -17,8 +17,6 @@ import type { RestoredLine } from './paste-wraps.ts';
 export interface StatedCause extends Required<Pick<CauseMessage, 'code' | 'title' | 'hint'>> {
   /** The words of the text, with secrets masked. */
   readonly quote: string;
-  /** Whether a container is taken to have printed it. */
-  readonly isOutput: boolean;
   /** Set if it is also read as an event or a task, so that later ones can show a recovery. */
   readonly isRecorded?: boolean;
 }
@@ -78,11 +76,8 @@ function isAwsMessage({ text }: RestoredLine): boolean {
   return AWS_MESSAGE.test(text);
 }
 
-/** Returns only what the catalog knows as a cause. */
-export function findStatedCause(
-  lines: readonly RestoredLine[],
-  output = selectOutput(lines),
-): StatedCause | undefined {
+/** Returns what the catalog knows as a cause, among the messages of AWS and of deployment tools. */
+export function findStatedCause(lines: readonly RestoredLine[]): StatedCause | undefined {
   const marked = lines.filter(({ sources }) => sources.has('deployment'));
   // An error of a tool did not stop a deployment that reached its tasks.
   const hasTasks = lines.some(
@@ -95,7 +90,6 @@ export function findStatedCause(
       hasTasks ? [] : lines,
       'DEPLOYMENT-FAILED',
     ) ??
-    findPrintedCause(output) ??
     findKnownCause(PLACEMENT_REFUSALS, lines, 'NO-ROOM')
   );
 }
@@ -104,14 +98,17 @@ export function findPrintedCause(output: readonly string[]): StatedCause | undef
   const found = findOutputCause(output.slice(countSurvivedLines(output)));
   if (found === undefined) return undefined;
   const { code = 'CONTAINER-EXITED', title, hint, line, pattern } = found;
-  return { code, title, hint, quote: toQuote(line, pattern), isOutput: true };
+  return { code, title, hint, quote: toQuote(line, pattern) };
 }
 
-/** Quotes the last error in unknown words, which decides nothing. */
-export function quoteContext(lines: readonly RestoredLine[]): string | undefined {
-  const texts = omitSurvivedLines(
-    lines.filter((line) => !isAwsMessage(line) && !FRAME.test(line.text)).map(restoreLevel),
-  );
+/** Lists the lines that are neither a message of AWS nor a stack frame. */
+export function listOtherLines(lines: readonly RestoredLine[]): readonly string[] {
+  return lines.filter((line) => !isAwsMessage(line) && !FRAME.test(line.text)).map(restoreLevel);
+}
+
+/** Quotes the last error, unless a container's output has a known one. */
+export function quoteContext(lines: readonly string[], output = lines): string | undefined {
+  const texts = findPrintedCause(output) ? [] : omitSurvivedLines(lines);
   const line =
     texts[findErrorLines(texts).at(-1) ?? -1] ??
     texts.findLast((text) => /^✘ |[Rr]eason: \S/.test(text));
@@ -135,7 +132,7 @@ function findKnownCause(
     if (line === undefined) continue;
     const isRecorded =
       SERVICE_EVENT.test(line.prefix + line.text) && parseEventKind(line.text) !== undefined;
-    return { code, title, hint, quote: toQuote(line.text, pattern), isOutput: false, isRecorded };
+    return { code, title, hint, quote: toQuote(line.text, pattern), isRecorded };
   }
   return undefined;
 }
@@ -161,7 +158,7 @@ export function findCompletion(lines: readonly RestoredLine[]): string | undefin
   if (lines.some(({ prefix, text }) => FAILURE.test(prefix + text))) return undefined;
   const end = texts.findLastIndex((text) => SUCCESS.test(text));
   const later = lines.slice(end + 1);
-  if (findStatedCause(later) !== undefined) return undefined;
+  if (findStatedCause(later) ?? findPrintedCause(selectOutput(later))) return undefined;
   if (end >= 0) return later.some(({ text }) => AWS_MESSAGE.test(text)) ? undefined : texts[end];
   return texts.some((text) => text.includes('in progress]'))
     ? undefined

@@ -27,14 +27,14 @@ interface Part extends Line {
 const MAX_JOINED_LENGTH = 4_096;
 /** A time, a bullet, a prompt, a JSON member, a stack frame, a log level, an event or a row. */
 const NEW_ITEM =
-  /^(?:\d{1,4}[-/]\d\d[-/]\d|\d\d?:\d\d:\d\d\b|[-*$#✘✔❌✅] |[{}],?$|\{"|```|(?:Status|Stopped|Stop) [Rr]eason\b|Run \S+(?: \S+)*(?<!\.)$|##\[|"\w+": |at \S+ ?\(|new \w+ \(|\\_ |File "|(?:at )?\S{1,200}\.\w{1,4}:\d+:\d+$|\[?(?:INFO|WARN|ERROR|DEBUG|npm)\b|\[[A-Z]\w+\] |\(?service [\w-]+\)? (?:\(|has (?!been)|is|was))|\S\s+\(service [\w-]+\) |_(?:FAILED|COMPLETE|IN_PROGRESS)(?:\t| [ |])/;
+  /^(?:\d{1,4}[-/]\d\d[-/]\d|\d\d?:\d\d:\d\d\b|[-*$#✘✔❌✅] |[{}],?$|\{"|```|(?:Status|Stopped|Stop) [Rr]eason\b|STOPPED \(|Run \S+(?: \S+)*(?<!\.)$|##\[|"\w+": |at \S+ ?\(|new \w+ \(|\\_ |File "|(?:at )?\S{1,200}\.\w{1,4}:\d+:\d+$|\[?(?:INFO|WARN|ERROR|DEBUG|npm)\b|\[[A-Z]\w+\] |\(?service [\w-]+\)? (?:\(|has (?!been)|is|was))|\S\s+\(service [\w-]+\) |_(?:FAILED|COMPLETE|IN_PROGRESS)(?:\t| [ |])/;
 /** CloudFormation ends a status reason with these identifiers. */
 export const REASON_END = /(?:HandlerErrorCode: \w+|\(RequestToken: [\w-]+)\)/;
 /** CI logs print environment variables, whose values must not become part of a quoted message. */
 const VARIABLE = /^(?:export )?[A-Z][A-Z\d_]{2,80}(?:=|: \S+$)/;
 const CUT = /(?:\.\.\.|…|",)$/;
 const FINAL_WORDS =
-  /(?:in task exited|exit code:? \d+\)?|container health checks|memory usage|\(target-group \S+\)|\)\.|_COMPLETE|_PROGRESS|s\])$/;
+  /(?:in task exited|exit code:? \d+\)?|container health checks|memory usage|(?:Troubleshooting section|Developer Guide)\.|\(target-group \S+\)|\)\.|_COMPLETE|_PROGRESS|s\])$/;
 const UNFINISHED = /(?:[:,(]|\b(?:a|an|the|and|or|of|to|in|on|for|from|with|by|is|not|because))$/;
 const NEXT_SENTENCE = /^(?:Reason:|The closest|For more|Please|due to|[^\w/[])/;
 /** Copilot prints a status reason below this. */

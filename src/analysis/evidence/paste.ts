@@ -2,13 +2,14 @@
 
 import { type JsonObject, maskOutput } from '../../base/common/index.ts';
 import { parseEventKind } from '../../base/messages/index.ts';
-import { listEnvironmentValues } from './environment-values.ts';
 import { readStringField } from './fields.ts';
+import { type Observation, observe } from './observations.ts';
 import {
   findCompletion,
+  findPrintedCause,
   findStatedCause,
+  listOtherLines,
   quoteContext,
-  type StatedCause,
   selectOutput,
 } from './paste-cause.ts';
 import { shortenText } from './paste-filter.ts';
@@ -37,13 +38,9 @@ export interface Paste {
   readonly restoredText: string;
   /** What the text shows, if no document has it. */
   readonly quotes: readonly string[];
-  readonly cause: StatedCause | undefined;
-  /** The lines that containers printed. */
-  readonly output: readonly string[];
-  /** An error in unknown words. */
-  readonly context: string | undefined;
-  /** The line that says that the deployment completed. */
-  readonly completion: string | undefined;
+  readonly observations: readonly Observation[];
+  /** Whether the text has an error outside its rows and the messages of AWS. */
+  readonly hasError: boolean;
   /** Whether the text has no rows, messages of AWS or output of a container. */
   readonly isUnrelated: boolean;
 }
@@ -57,7 +54,7 @@ const MAX_QUOTE_LENGTH = 300;
 const LOG_LINES_KEPT = 1_000;
 const MEMBERS = ['message', 'stoppedReason', 'ResourceStatusReason'];
 
-/** @param isAlone - Beside other evidence, a log is taken for the output of a container. */
+/** @param isAlone - Beside the responses of AWS, a log is taken for the output of a container. */
 export function readPaste(input: string, isAlone: boolean): Paste {
   const { objects, rest: text } = extractObjects(input);
   const shortened = shortenText(text);
@@ -72,8 +69,10 @@ export function readPaste(input: string, isAlone: boolean): Paste {
     ({ kind }) => isAlone || logs.length === 0 || !/known|symptom/.test(kind),
   );
   const printedLines = selectOutput(parts);
-  const cause = findStatedCause(parts, printedLines);
-  const context = cause?.isOutput ? undefined : quoteContext(parts);
+  const cause = findStatedCause(parts);
+  const crash = cause ? undefined : findPrintedCause(printedLines);
+  const context = quoteContext(listOtherLines(parts), crash ? printedLines : []);
+  const error = (cause ?? crash)?.quote ?? context;
   const all = printed.filter((row) => !isLog(row) && !isEscaped(row));
   const isWhole = all.some(isStackEvent) && !all.some(isWrapped);
   const restored = isWhole ? [] : parseStatusRows(lines);
@@ -82,37 +81,40 @@ export function readPaste(input: string, isAlone: boolean): Paste {
   const added = toItems(others, [...rows, ...objects], names);
   const stated = [...objects, ...omitHeadings([...rows, ...added])];
   // The diagnosis of the CDK CLI has the log of its task.
-  const output = isAlone && cause?.isOutput && !logs.some((row) => row['timestamp'] === '');
-  const items = output ? addOutput(stated, cause, names) : stated;
+  const output = isAlone && crash && !logs.some((row) => row['timestamp'] === '');
+  const items = output ? addOutput(stated, crash, names) : stated;
   const quoted = listQuotes(others, items);
   const isUnread = items.length + quoted.length + logs.length === 0;
-  const quotes = isUnread && isAlone && !cause ? quoteTerms(rest) : quoted;
+  const quotes = isUnread && isAlone && !(cause ?? crash) ? quoteTerms(rest) : quoted;
   const isFragment = output || objects.length + restored.length + added.length + quotes.length > 0;
   // The other lines of a CI log are not the output of a container.
   const kept = isFragment
     ? logs.filter((row) => 'logStreamName' in row && !output)
     : shortenLog(logs);
-  const message = cause?.quote ?? context;
-  const bare = isUnread && !isAlone && message ? [{ timestamp: '', message }] : [];
+  const bare = isUnread && !isAlone && error ? [{ timestamp: '', message: error }] : [];
   const notes = [
     ...quotes.map((quote) => `The text shows: ${quote}`),
     ...(isFragment || isUnread ? [FRAGMENT] : []),
     ...(shortened === text ? [] : [SHORTENED]),
   ];
-  const hidden = listEnvironmentValues(objects);
-  const redact = (text: string): string => maskOutput(text, hidden);
   const gaps = notes.length > 0 ? [{ evidenceGaps: notes }] : [];
+  const earlier = printedLines.length > LOG_LINES_KEPT ? crash?.quote : undefined;
+  const documents = [...items, ...kept, ...bare, ...gaps];
   return {
-    documents: [...items, ...kept, ...bare, ...gaps],
+    documents,
     names,
-    source: selectSource(messages, names),
+    source: selectSource(messages, names, context),
     restoredText,
     quotes,
-    cause: cause && { ...cause, quote: redact(cause.quote) },
-    output: printedLines.slice(-LOG_LINES_KEPT).map(redact),
-    context: context && redact(context),
-    completion: findCompletion(parts),
-    isUnrelated: isUnread && quotes.length === 0 && !cause?.isOutput,
+    observations: [
+      ...observe('record', [documents]),
+      ...observe('cause', [cause]),
+      ...observe('output', [earlier, ...printedLines.slice(-LOG_LINES_KEPT)]),
+      ...observe('context', [context]),
+      ...observe('completion', [findCompletion(parts)]),
+    ],
+    hasError: error !== undefined,
+    isUnrelated: isUnread && quotes.length === 0 && !crash,
   };
 }
 
@@ -251,12 +253,17 @@ function quoteTerms(text: string): readonly string[] {
   return terms.length > 0 ? [terms.join(', ')] : [];
 }
 
-function selectSource(messages: readonly FoundMessage[], names: PastedNames): Paste['source'] {
+function selectSource(
+  messages: readonly FoundMessage[],
+  names: PastedNames,
+  context = '',
+): Paste['source'] {
   const has = (kind: FoundMessage['kind'], pattern = /./) =>
     messages.some((message) => message.kind === kind && pattern.test(message.text));
   if (has('apprunner') || names.appRunnerArn !== undefined) return 'apprunner-log';
   if (has('stop', /ELB health checks/)) return 'service-events';
-  if (has('stop') || has('failure', /Circuit Breaker/)) return 'tasks';
+  if (has('stop') || has('failure', /Circuit Breaker/) || /^Stopped reason/i.test(context))
+    return 'tasks';
   if (has('event', /consistently start|tasks failed to start|has stopped|container health/))
     return 'tasks';
   if (has('symptom', /circuit breaker|^Cannot|^ResourceInit/)) return 'tasks';

@@ -1,6 +1,9 @@
 import {
   createEvidenceError,
   isEvidence,
+  listObserved,
+  type Observation,
+  observe,
   type Paste,
   parseCliTable,
   readPaste,
@@ -12,6 +15,7 @@ import {
   isObject,
   isScalar,
   type JsonValue,
+  memoize,
 } from '../../base/common/index.ts';
 import { existsSync, join, readdirSync, statSync } from '../../base/host/index.ts';
 import { isServerLine } from '../../base/messages/index.ts';
@@ -22,14 +26,12 @@ import { describeFileError } from './read-text.ts';
 import { isFolder } from './targets.ts';
 
 interface EvidenceFiles {
-  /** The documents of each file. */
-  readonly responses: readonly (readonly JsonValue[])[];
+  readonly observations: readonly Observation[];
   /** A template that was among the files. */
   readonly template: string | undefined;
-  /** One sentence for each file that was skipped or is incomplete. */
-  readonly gaps: readonly string[];
-  /** The files that were read as text. Their documents are among the responses. */
-  readonly pastes: readonly (Paste & { readonly text: string })[];
+  readonly hasText: boolean;
+  /** The text of the files. Undefined beside a response that is not a log. */
+  readonly paste: (Paste & { readonly text: string }) | undefined;
 }
 
 type Parsed =
@@ -58,7 +60,7 @@ export function readEvidenceFiles({
   const responses: (readonly JsonValue[])[] = [];
   const templates: string[] = [];
   const gaps: string[] = [];
-  const pastes: EvidenceFiles['pastes'][number][] = [];
+  const texts: { readonly printed: string; readonly text: string }[] = [];
   const sources = evidence.flatMap((path) => {
     const isListed = path !== '-' && isFolder(path);
     return (isListed ? listFiles(path) : [path]).map((file) => ({ file, isListed }));
@@ -67,6 +69,7 @@ export function readEvidenceFiles({
     sources.map(({ file }) => file),
     standardInput,
   );
+  const readAlone = memoize((text: string) => readPaste(text, true));
   for (const { file, isListed } of sources) {
     const text = read(file);
     const name = file === '-' ? 'standard input' : file;
@@ -75,40 +78,51 @@ export function readEvidenceFiles({
       continue;
     }
     const parsed = parseEvidence(text, isResponse);
-    const isAlone = sources.length === 1;
     const isText = 'problem' in parsed || isQuotedText(parsed.documents, text);
-    const printed = isText ? closeYaml(text, parsed) : isAlone && printLog(parsed.documents);
-    const paste = printed && readPaste(printed, isAlone);
-    if (
-      paste &&
-      (!paste.isUnrelated ||
-        paste.output.some(isServerLine) ||
-        (!isListed && (paste.cause || paste.context || isPlainText(text, parsed))))
-    ) {
+    const printed = isText
+      ? closeYaml(text, parsed)
+      : sources.length === 1 && printLog(parsed.documents);
+    if (printed && isRelevant(readAlone(printed), isListed, isPlainText(text, parsed))) {
       if ('problem' in parsed && /^\s*\{/.test(text) && parsed.format === 'JSON')
         gaps.push(`Read only a part of ${name}: ${parsed.problem}`);
-      pastes.push({ ...paste, text });
-      responses.push(paste.documents);
+      texts.push({ printed, text });
     } else if ('documents' in parsed) responses.push(parsed.documents);
     else if (isListed)
       gaps.push(`Skipped ${file}: ${isPlainText(text, parsed) ? UNSUPPORTED : parsed.problem}`);
     else throw createEvidenceError(name, parsed.problem);
   }
-  if (responses.length === 0)
+  if (responses.length + texts.length === 0)
     throw createEvidenceError(
       evidence.join(', '),
       ['it has no output of a supported command', ...gaps].join('. '),
     );
   // Texts are read as one, so that it does not matter how they are split into files.
-  if (pastes.length > 1 && pastes.length === responses.length) {
-    const text = pastes.map((one) => one.text).join('\n\n');
-    const paste = readPaste(text, true);
-    pastes.splice(0, pastes.length, { ...paste, text });
-    responses.splice(0, responses.length, paste.documents);
-  }
+  const [printed = '', text = ''] = (['printed', 'text'] as const).map((form) =>
+    texts.map((one) => one[form]).join('\n\n'),
+  );
+  const isAlone = responses.every((documents) => printLog(documents));
+  const paste = printed ? (isAlone ? readAlone(printed) : readPaste(printed, false)) : undefined;
   const [template, ...others] = templates;
   const skipped = others.map((file) => `Skipped ${file}: only one template is used, ${template}`);
-  return { responses, template, pastes, gaps: [...gaps, ...skipped] };
+  return {
+    observations: [
+      ...observe(
+        'record',
+        responses.map((documents) => [...documents]),
+      ),
+      ...(paste?.observations ?? []),
+      ...observe('gap', [...gaps, ...skipped]),
+    ],
+    template,
+    hasText: paste !== undefined,
+    paste: paste && isAlone ? { ...paste, text } : undefined,
+  };
+}
+
+/** A file of a directory must be about a deployment. A named one can be any text. */
+function isRelevant(paste: Paste, isListed: boolean, isPlain: boolean): boolean {
+  const hasServer = listObserved(paste.observations, 'output').some(isServerLine);
+  return !paste.isUnrelated || hasServer || (!isListed && (paste.hasError || isPlain));
 }
 
 /** Excludes an empty or binary file, and a response that cannot be read. */

@@ -1,11 +1,13 @@
 import {
+  completeObservations,
   type DescribeResponses,
   findLastObservedOperation,
   findStackTree,
-  listEnvironmentValues,
+  listObserved,
   listObservedServices,
+  type Observation,
+  observe,
   readResponses,
-  readStringField,
   type StackEvidence,
 } from '../../analysis/evidence/index.ts';
 import {
@@ -14,7 +16,6 @@ import {
   getMember,
   type JsonObject,
   type JsonValue,
-  maskOutput,
 } from '../../base/common/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { buildResultDocument, type DocumentParts } from '../../deploy/documents/result-document.ts';
@@ -33,8 +34,7 @@ import { checkFiles, openFiles } from './files/use-files.ts';
 import { addHistory, findHistories, restoreStoppedTasks } from './history-evidence.ts';
 import { addLastClause } from './last-clauses.ts';
 import { addNamedCauses } from './named-causes.ts';
-import { addOutputCause } from './output-causes.ts';
-import { addContext, addNextCommand, adviseOnPaste, findAccountStep } from './paste-advice.ts';
+import { addNextCommand, adviseOnPaste, findAccountStep } from './paste-advice.ts';
 import { isFragment, type PastedText, restateFragment } from './paste-fragment.ts';
 import { ACCESS_MEMBER, addRecoveryCommands } from './recovery-commands.ts';
 import {
@@ -44,6 +44,7 @@ import {
   toExplainedService,
 } from './service-explanation.ts';
 import { findServiceSubject } from './service-subject.ts';
+import { addContext, addStatedCause } from './stated-causes.ts';
 import { addFailedCalls } from './trail-evidence.ts';
 
 /** What is known about a stack on AWS. */
@@ -59,39 +60,45 @@ export interface Evidence {
    * `{"EvidenceGaps": [...]}` has the same effect. Evidence with a gap is never `stable`.
    */
   readonly gaps?: readonly string[];
-  /** @internal What containers printed, apart from the logs among the responses. */
-  readonly output?: readonly string[];
 }
 
-const LOG_LINES_READ = 200;
 const ON_AWS = { seed: 0, runtime: 'aws', timing: 'aws', deterministic: true } as const;
+
+/** Explains the responses that were read from an account. */
+export function explainResponses(
+  { responses, gaps = [] }: Evidence,
+  options: Options,
+): Promise<Outcome> {
+  return explainObservations([...observe('record', responses), ...observe('gap', gaps)], options);
+}
 
 /**
  * Explains why a stack hangs or failed on AWS. Fixes are verified in a simulation in which images
  * behave like the observed tasks.
  *
- * @param paste - The text that all the responses were read from.
+ * @param paste - The text that all the records were read from, apart from logs.
  * @throws UserError if the evidence describes unrelated stacks, or the template cannot be read
  */
-export async function explainResponses(
-  input: Evidence,
+export async function explainObservations(
+  given: readonly Observation[],
   options: Options,
   paste?: PastedText,
 ): Promise<Outcome> {
   enableRegExpFallback();
-  const histories = findHistories(input.responses);
-  const responses = readResponses([...input.responses, ...histories.flatMap(restoreStoppedTasks)]);
-  const access = input.responses
+  const records = listObserved(given, 'record');
+  const histories = findHistories(records);
+  const responses = readResponses([...records, ...histories.flatMap(restoreStoppedTasks)]);
+  const gaps = [...listObserved(given, 'gap'), ...responses.gaps];
+  const access = records
     .flat()
     .map((response) => getMember(response, ACCESS_MEMBER))
     .find(Boolean);
-  const addCauses = (parts: DocumentParts) =>
-    addNamedCauses(parts, responses, input.responses, access);
-  const subject = findServiceSubject(input.responses);
+  const addCauses = (parts: DocumentParts) => addNamedCauses(parts, responses, records, access);
+  const subject = findServiceSubject(records);
   if (subject !== undefined) {
-    const gaps = [...(input.gaps ?? []), ...responses.gaps];
     return explainDeployment(
       toExplainedService(subject, { ...responses, gaps }),
+      given,
       histories,
       access,
       addCauses,
@@ -128,8 +135,13 @@ export async function explainResponses(
       files.rejection.target.template,
     );
   const { stacks, matched, runs } = await explainTree(analysis, files.root);
+  const deployed = runs.flatMap(({ dryRun }) => Object.values(dryRun.stack?.resources ?? {}));
+  const observations = completeObservations(
+    given,
+    responses,
+    deployed.map(({ properties }) => properties),
+  );
   const inventions = runs.flatMap(({ dryRun }) => dryRun.planned.compiled.inventions);
-  const gaps = [...(input.gaps ?? []), ...responses.gaps];
   const ignored = analysis.services
     .filter((service) => !matched.includes(service))
     .map(
@@ -167,19 +179,15 @@ export async function explainResponses(
   const advised = addRecoveryCommands(complete, responses, target, stacks);
   const name = target.stackName ?? paste?.names.stack;
   const text = paste && { ...paste, names: { ...paste.names, stack: name } };
-  const read = text
-    ? addCauses({
-        ...advised,
-        findings: adviseOnPaste(advised, text, files.root.evidence.stackName),
-      })
-    : advised;
-  const observed = {
-    ...read,
-    findings: addOutputCause(
-      read.findings,
-      paste?.output ?? [...listLogLines(responses), ...(input.output ?? [])],
-    ),
-  };
+  const stating = addStatedCause(
+    advised,
+    observations,
+    files.root.evidence.stackName,
+    text !== undefined,
+  );
+  const observed = text
+    ? addCauses({ ...stating, findings: adviseOnPaste(stating.findings, text) })
+    : stating;
   const isOpen = needsCause(observed, paste);
   const { findings, ranked, checks } = isOpen
     ? await checkFiles(files, runs, observed, paste?.names.failedResources ?? [])
@@ -206,23 +214,21 @@ export async function explainResponses(
     ),
   );
   const simulated = [
-    ...runs.flatMap(({ dryRun }) => Object.values(dryRun.stack?.resources ?? {})),
+    ...deployed,
     ...checks.flatMap(({ result }) => result.stacks.flatMap(({ resources }) => resources)),
   ];
   const whole = {
-    ...omitSimulatedNames(built, simulated, input.responses),
+    ...omitSimulatedNames(built, simulated, records),
     ...(investigation && { investigation }),
   };
-  const result = isPart ? restateFragment(whole, paste, name) : whole;
-  return {
-    result: text ? addNextCommand(addContext(result, text), text) : result,
-    interrupted: false,
-  };
+  const result = addContext(isPart ? restateFragment(whole, paste, name) : whole, observations);
+  return { result: text ? addNextCommand(result, text) : result, interrupted: false };
 }
 
 /** Diagnoses a deployment as if a stack with only its service were waiting for it. */
 async function explainDeployment(
   explained: ExplainedService,
+  given: readonly Observation[],
   histories: readonly JsonObject[],
   access: JsonValue | undefined,
   addCauses: (parts: DocumentParts) => DocumentParts,
@@ -245,7 +251,7 @@ async function explainDeployment(
     inventions: [],
   };
   const read = addHistory(addCauses(parts), histories, explained.responses);
-  const complete = { ...read, findings: addOutputCause(read.findings, listLogLines(responses)) };
+  const complete = addStatedCause(read, completeObservations(given, responses), explained.name);
   const result = buildResultDocument({
     ...complete,
     findings: complete.findings.map(addLastClause),
@@ -253,19 +259,6 @@ async function explainDeployment(
   const investigation = needsCause(complete, undefined) &&
     result.verdict !== 'stable' && { cause: rateCause(complete.findings) };
   return { result: { ...result, ...(investigation && { investigation }) }, interrupted: false };
-}
-
-/** Returns nothing for the logs of several containers, which the diagnosis of their tasks tells apart. */
-function listLogLines({ logs, taskDefinitions }: DescribeResponses): readonly string[] {
-  const containers = new Set(
-    logs.map((event) => readStringField(event, 'logStreamName').split('/').at(-2)),
-  );
-  const hidden = listEnvironmentValues(taskDefinitions);
-  return containers.size > 1
-    ? []
-    : logs
-        .slice(-LOG_LINES_READ)
-        .map((event) => maskOutput(readStringField(event, 'message'), hidden));
 }
 
 function inferEnvironment({ stackId }: StackEvidence, { services, tasks }: DescribeResponses) {

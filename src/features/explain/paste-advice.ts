@@ -5,7 +5,6 @@ import { formatCommandLine, substituteOutput } from '../../base/common/index.ts'
 import { isFailureKind } from '../../base/events/index.ts';
 import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
 import { SYMPTOM } from '../../base/messages/index.ts';
-import type { DocumentParts } from '../../deploy/documents/result-document.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
 import { suggestAccount } from './files/next-commands.ts';
 import { isFragment, type PastedText } from './paste-fragment.ts';
@@ -13,51 +12,12 @@ import { isFragment, type PastedText } from './paste-fragment.ts';
 export const CUT_SHORT = /(?:\.\.\.|…)$|^Resource handler returned message:?(?: "[^"]*)?$/;
 const RUN_COMMAND = 'Run this command, and pass its output to --evidence';
 
-/** Adds the cause that the text states. Without one, the first error gets the command that finds it. */
-export function adviseOnPaste(
-  { findings: all, stacks }: Pick<DocumentParts, 'findings' | 'stacks'>,
-  paste: PastedText,
-  stackName: string,
-): readonly Finding[] {
-  if (paste.completion !== undefined) return all.map(toPastProblem);
+/** If the text states no cause, the first error gets the command that finds it. */
+export function adviseOnPaste(all: readonly Finding[], paste: PastedText): readonly Finding[] {
+  if (isCompleted(paste)) return all.map(toPastProblem);
   const findings = all.map(adviseOnReason);
   const errors = findings.filter(isErrorFinding);
   const [first] = errors;
-  const isShown = errors.some(({ evidence }) =>
-    evidence.some(({ source }) => source === 'container-log'),
-  );
-  const others = findings.filter(
-    (finding) => !describeGap(finding) || finding.code === 'TARGET-UNHEALTHY',
-  );
-  const isExplained = errors.some(
-    (finding) => !describeGap(finding) && !['STACK-WAITS', 'STACK-BLOCKED'].includes(finding.code),
-  );
-  // The output of a container can say why it exits or fails its health checks.
-  const isEffect =
-    paste.cause?.isOutput &&
-    errors.every(({ code }) =>
-      ['TARGET-UNHEALTHY', 'CHECK-FAILS', 'CONTAINER-EXITED'].includes(code),
-    );
-  const isOver =
-    first === undefined &&
-    (paste.cause?.isRecorded || (hasSucceeded(stacks) && !paste.cause?.isOutput));
-  if (paste.cause !== undefined && !isOver && !isShown && (!isExplained || isEffect)) {
-    const { quote, isOutput, isRecorded, ...advice } = paste.cause;
-    const where = first?.code === advice.code ? first.where : null;
-    const source = isOutput ? 'container-log' : 'service-event';
-    const evidence: Finding['evidence'] = [{ source, atMs: null, text: quote }];
-    return [
-      {
-        ...advice,
-        severity: hasSucceeded(stacks) && !first ? 'warning' : 'error',
-        stackName,
-        logicalId: where && (first?.logicalId ?? null),
-        where,
-        evidence,
-      },
-      ...others.filter(({ code }) => code !== 'CONTAINER-EXITED'),
-    ];
-  }
   if (first === undefined || !errors.every(describeGap)) return findings;
   const gap = describeGap(first) ?? '';
   const step = findAccountStep(paste);
@@ -85,7 +45,11 @@ export function findAccountStep(paste: PastedText): ReturnType<typeof suggestAcc
   return isRepeat || canLookUp ? suggestAccount(names.stack, names.region) : undefined;
 }
 
-function hasSucceeded(stacks: ResultDocument['stacks']): boolean {
+export function isCompleted({ observations }: Paste): boolean {
+  return observations.some(({ kind }) => kind === 'completion');
+}
+
+export function hasSucceeded(stacks: ResultDocument['stacks']): boolean {
   return stacks.every(({ status, operation }) => status === `${operation}_COMPLETE`);
 }
 
@@ -129,39 +93,10 @@ function describeGap({ code, command, cause, facts }: Finding): string | undefin
     : undefined;
 }
 
-/** Quotes an error in unknown words after all findings are ranked, so that it decides nothing. */
-export function addContext(
-  result: ResultDocument,
-  { context, output, restoredText }: Paste,
-): ResultDocument {
-  const { fragment, diagnosis, assumptions } = result;
-  const shown = [
-    ...(fragment?.messages ?? []),
-    ...diagnosis.flatMap(({ evidence }) => evidence.map(({ text }) => text)),
-  ];
-  if (
-    context === undefined ||
-    shown.some((text) => text.includes(context) || context.includes(text))
-  )
-    return result;
-  const [first, ...others] = diagnosis;
-  if (first && output.includes(context) && restoredText.includes('Essential container')) {
-    const evidence = [
-      ...first.evidence,
-      { source: 'container-log', at: null, text: context } as const,
-    ];
-    return { ...result, diagnosis: [{ ...first, evidence }, ...others] };
-  }
-  return fragment
-    ? { ...result, fragment: { ...fragment, messages: [...fragment.messages, context] } }
-    : { ...result, assumptions: [...assumptions, `The text also shows: ${context}`] };
-}
-
 /** Adds the AWS CLI command that finds the cause, if the text shows neither an error nor a success. */
 export function addNextCommand(result: ResultDocument, paste: Paste): ResultDocument {
   const { fragment, diagnosis, stacks, investigation } = result;
-  if (diagnosis.some(isErrorFinding) || hasSucceeded(stacks) || paste.completion !== undefined)
-    return result;
+  if (diagnosis.some(isErrorFinding) || hasSucceeded(stacks) || isCompleted(paste)) return result;
   if (investigation?.next) return result;
   const command = formatCommand(paste);
   if (fragment) return { ...result, fragment: { ...fragment, command } };

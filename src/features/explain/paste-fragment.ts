@@ -2,6 +2,7 @@
 import {
   HANG_REASON,
   listEnvironmentValues,
+  listObserved,
   type ObservedOperation,
   type Paste,
   readStringField,
@@ -44,8 +45,9 @@ export function restateFragment(
   const verdict = stack.verdict === 'would-hang' && !failed ? 'undetermined' : stack.verdict;
   const status = stack.events.findLast(({ logicalId }) => logicalId === stack.stackName)?.status;
   const notes = paste.documents.flatMap((item) => item['evidenceGaps'] ?? []).map(String);
-  const { cause, completion } = paste;
-  const isQuoted = !cause?.isOutput && result.diagnosis[0]?.evidence[0]?.text === cause?.quote;
+  const quotes = listObserved(paste.observations, 'cause')
+    .map(({ quote }) => quote)
+    .filter((quote) => result.diagnosis[0]?.evidence.some(({ text }) => text === quote));
   const resource = describeResource(stack, paste.restoredText);
   return {
     ...result,
@@ -62,8 +64,8 @@ export function restateFragment(
       ...(resource && { resource }),
       messages: [
         ...listMessages(stack, paste),
-        ...(cause && isQuoted ? [cause.quote] : []),
-        ...(completion ? [completion] : []),
+        ...quotes,
+        ...listObserved(paste.observations, 'completion'),
       ].filter(
         (text, index, all) =>
           !all.slice(0, index).some((other) => other.includes(text) || text.includes(other)),

@@ -61,7 +61,12 @@ function diagnoseUnhealthyTarget(
     const subject = { resource: resource ?? service.service, path: [] };
     return { code: 'TARGET-UNHEALTHY', ...protocol, ...subject, because: stopped };
   }
-  const explained = explainHostValidation(service, { name, path, port, codes });
+  const explained = explainHostValidation(service, {
+    name,
+    path: isDescribed ? path : undefined,
+    port,
+    codes,
+  });
   if (explained !== undefined) {
     return {
       code: 'TARGET-UNHEALTHY',

@@ -10,7 +10,8 @@ type Explanation = Pick<ServiceFailureCause, 'title' | 'hint'>;
 interface FailedCheck {
   /** Of the target group. */
   readonly name: string;
-  readonly path: string;
+  /** Undefined if the evidence lacks the target group. */
+  readonly path: string | undefined;
   readonly port: string;
   readonly codes: string | undefined;
 }
@@ -41,7 +42,7 @@ export function explainHostValidation(
     containers.some(hasLoggedRejection) &&
     (status === 400 || status === 421 || (status === 403 && rejected !== undefined));
   const response = codes === undefined ? 'closes the connection' : `returns ${codes}`;
-  const title = `${name} health checks fail: ${path} on port ${port} ${response}`;
+  const title = `${name} health checks fail: ${path === undefined ? '' : `${path} on `}port ${port} ${response}`;
   if (isLogged || rejected?.accepted !== undefined) {
     const hints = [
       rejected?.accepted && `The same check passes with Host: ${rejected.accepted}.`,

@@ -11,6 +11,7 @@ import type {
   StackResult,
 } from '../../../output/result/index.ts';
 import type { Options } from '../explain-tree.ts';
+import { isCompleted } from '../paste-advice.ts';
 import { suggestAccount, toStep } from './next-commands.ts';
 import { canRunTasks, listFailures, type RankedFinding, statesCause } from './rank-findings.ts';
 import type { CheckedFiles, StackSelection } from './select-stack.ts';
@@ -127,8 +128,7 @@ export function needsCause(
   if (findings.some(isErrorFinding)) return true;
   return (
     root.status !== `${root.operation}_COMPLETE` &&
-    !paste?.isUnrelated &&
-    paste?.completion === undefined
+    !(paste && (paste.isUnrelated || isCompleted(paste)))
   );
 }
 

@@ -7,7 +7,7 @@ import {
   isErrorFinding,
   listFailedResources,
 } from '../../../base/findings/index.ts';
-import { parseEventKind, SYMPTOM } from '../../../base/messages/index.ts';
+import { findOutputCause, parseEventKind, SYMPTOM } from '../../../base/messages/index.ts';
 import type { StackResult } from '../../../output/result/index.ts';
 import { CUT_SHORT } from '../paste-advice.ts';
 import { isSameId, isStatedId } from './match-stack.ts';
@@ -194,7 +194,7 @@ export function statesCause(finding: Finding): boolean {
   const { code, facts, cause, support } = finding;
   if (support !== undefined) return support === 'confirmed';
   if (!isErrorFinding(finding) || facts?.openQuestion) return false;
-  if (findPrintedError(finding) !== undefined || facts?.isNamed) return true;
+  if (findOutputCause([findPrintedError(finding) ?? '']) || facts?.isNamed) return true;
   if (toSymptomCode(finding) === 'TARGET-UNHEALTHY')
     return ![undefined, 'timed out'].includes(readDetails(finding).answer);
   if (

@@ -68,9 +68,7 @@ export async function openFiles(
       ? undefined
       : openTarget(analysis, member, { target: given });
   const isSearched =
-    options.project &&
-    operation?.kind !== 'DELETE' &&
-    !(paste?.isUnrelated && !paste.cause && !paste.context);
+    options.project && operation?.kind !== 'DELETE' && !(paste?.isUnrelated && !paste.hasError);
   const directory = findAssembly(given) ?? given;
   const values = {
     ...(directory && { directory }),

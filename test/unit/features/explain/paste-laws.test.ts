@@ -18,6 +18,17 @@ const INCIDENTS: readonly (readonly [texts: string[], expected: RegExp])[] = [
   [[BREAKER], /^unknown .*describe-tasks/],
   [['STOPPED (Task failed to start)'], /^unknown .*describe-tasks/],
   [[UNHEALTHY.replace('8000', '32881')], /^unknown .*dynamic host ports.*logs tail/],
+  [
+    [
+      'Service arn:aws:ecs:eu-west-1:1:service/ink did not stabilize.',
+      'STOPPED (Task failed to start)',
+    ],
+    /^unknown .*describe-tasks/,
+  ],
+  [
+    [UNHEALTHY.replace('failed', 'failed with these codes: [400]')],
+    /^found .*fail: port 8000 returns 400/,
+  ],
   [[BREAKER, CRASH], /^found .*load a module/],
   [[CRASH, BREAKER], /^found .*load a module/],
   [[UNHEALTHY, LOCAL], /^found .*only on localhost/],
@@ -42,18 +53,22 @@ const STEPS = [
   '$ docker info\nCannot connect to the Docker daemon',
 ];
 
-async function explain(t: TestContext, ...texts: string[]): Promise<string> {
+async function explainFiles(t: TestContext, ...texts: string[]) {
   const directory = createTempDir(t);
   const evidence = texts.map((text, index) => {
     const file = join(directory, `${index}.txt`);
     writeFileSync(file, text);
     return file;
   });
+  return (await explainEvidence({ evidence, project: false })).result;
+}
+
+async function explain(t: TestContext, ...texts: string[]): Promise<string> {
   const {
     investigation,
     diagnosis: [first],
     fragment,
-  } = (await explainEvidence({ evidence, project: false })).result;
+  } = await explainFiles(t, ...texts);
   return `${investigation?.cause} ${first?.title} ${first?.command ?? fragment?.command ?? first?.hint}`;
 }
 
@@ -71,22 +86,85 @@ for (const [seed, [texts, expected]] of INCIDENTS.entries())
       assert.equal(await explain(t, [...steps, ...above, ...texts, ...below].join('\n')), whole);
   });
 
-test('a log explains a response as it explains a text', async (t) => {
-  const service = JSON.stringify({
-    services: [
-      {
-        serviceName: 'ink',
-        events: [{ id: '1', createdAt: '2026-01-05T10:00:00Z', message: UNHEALTHY }],
-      },
-    ],
+const AT = '2026-01-05T10:00:00Z';
+const toStack = (ResourceStatusReason: string) => ({
+  StackEvents: [
+    {
+      StackName: 'press',
+      LogicalResourceId: 'Ink',
+      ResourceType: 'AWS::ECS::Service',
+      ResourceStatus: 'CREATE_FAILED',
+      ResourceStatusReason,
+      Timestamp: AT,
+    },
+  ],
+});
+const toService = (message: string) => ({
+  services: [{ serviceName: 'ink', events: [{ id: '1', createdAt: AT, message }] }],
+});
+const toTasks = (stoppedReason: string) => ({
+  tasks: [{ group: 'service:ink', lastStatus: 'STOPPED', createdAt: AT, stoppedReason }],
+});
+const toLog = (text: string) => ({
+  events: text
+    .split('\n')
+    .map((message, index) => ({ timestamp: Date.parse(AT) + index, message })),
+});
+const SYMPTOMS: readonly (readonly [string, (text: string) => object])[] = [
+  [BREAKER, toStack],
+  [UNHEALTHY, toService],
+  [UNHEALTHY.replace('failed', 'failed with these codes: [500]'), toService],
+  [
+    '(service ink) is unable to consistently start tasks successfully. For more information, see the Troubleshooting section.',
+    toService,
+  ],
+  ['Task failed container health checks', toTasks],
+];
+const SPLIT_RULE = 'Rule ink should have exactly one target group serving traffic but found 2';
+const UNKNOWN = 'Error: the press has no ink';
+const DETAILS = [
+  CRASH,
+  LOCAL,
+  REDIRECT,
+  UNKNOWN,
+  'java.lang.OutOfMemoryError: Java heap space',
+  SPLIT_RULE,
+];
+
+for (const [seed, [symptom, toResponse]] of SYMPTOMS.entries())
+  test(`a response gives the same cause as its text, seed ${seed}`, async (t) => {
+    const response = JSON.stringify(toResponse(symptom));
+    const summarize = async (...texts: string[]) => {
+      const { investigation, diagnosis, ...rest } = await explainFiles(t, ...texts);
+      return [
+        investigation?.cause,
+        diagnosis[0]?.code,
+        JSON.stringify([diagnosis, rest]).includes(UNKNOWN),
+      ];
+    };
+    for (const detail of fc
+      .sample(fc.shuffledSubarray(DETAILS, { minLength: 5 }), { seed, numRuns: 1 })
+      .flat()) {
+      const whole = await summarize(`${symptom}\n${detail}`);
+      const forms = detail === SPLIT_RULE ? [detail] : [detail, JSON.stringify(toLog(detail))];
+      for (const first of [symptom, response])
+        for (const second of forms)
+          assert.deepEqual(await summarize(first, second), whole, first + second);
+    }
   });
-  const log = JSON.stringify({ events: [{ timestamp: 1767607200000, message: LOCAL }] });
-  for (const texts of [
-    [service, LOCAL],
-    [service, log],
-    [UNHEALTHY, log],
-  ])
-    assert.match(await explain(t, ...texts), /only on localhost/);
+
+test('a known cause in one file does not quote the environment value of another', async (t) => {
+  const environment = [{ name: 'INK', value: 'zqzq47zq' }];
+  const taskDefinition = { family: 'ink', containerDefinitions: [{ name: 'ink', environment }] };
+  const responses = [toService(UNHEALTHY), { taskDefinition }].map((one) => JSON.stringify(one));
+  for (const line of [
+    "Error: Cannot find module 'zqzq47zq'",
+    'Error: the press rejects zqzq47zq',
+  ]) {
+    const text = JSON.stringify(await explainFiles(t, ...responses, `${BREAKER}\n${line}`));
+    assert.match(text, /Error: .{17,21}\*{4}/);
+    assert.doesNotMatch(text, /zq/);
+  }
 });
 
 test('each error of the ECS guide gets specific advice, or the command that finds its cause', async (t) => {

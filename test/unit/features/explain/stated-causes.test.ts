@@ -72,6 +72,11 @@ test('plain text without a cause gets a command', async () => {
   }
 });
 
+test('a stop reason in unknown words gets the command that describes the task', async () => {
+  const { fragment } = await explain('Stopped reason: The press ran dry');
+  assert.match(fragment?.command ?? '', /aws ecs describe-tasks/);
+});
+
 test('a failed check is a warning only if the deployment completed after it', async () => {
   const done = '✔ Deployed service ink.';
   for (const [text, severity] of [

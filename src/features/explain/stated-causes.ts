@@ -1,0 +1,140 @@
+// Explains a symptom with what AWS, a tool or a container says outside the records of the deployment.
+
+import { FIRST_DYNAMIC_PORT } from '../../analysis/diagnosis/index.ts';
+import {
+  findPrintedCause,
+  listObserved,
+  type Observation,
+  type StatedCause,
+} from '../../analysis/evidence/index.ts';
+import { omitUndefined } from '../../base/common/index.ts';
+import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
+import {
+  findLoggedCheck,
+  findRepeatedRequest,
+  listListenAddresses,
+} from '../../base/messages/index.ts';
+import type { DocumentParts } from '../../deploy/documents/result-document.ts';
+import type { ResultDocument } from '../../output/result/index.ts';
+import { statesCause } from './files/rank-findings.ts';
+import { readDetails } from './files/symptoms.ts';
+import { hasSucceeded } from './paste-advice.ts';
+
+/** The output of a container can say why it exits or fails its health checks. */
+const EFFECTS: readonly Finding['code'][] = ['TARGET-UNHEALTHY', 'CHECK-FAILS', 'CONTAINER-EXITED'];
+
+/**
+ * Puts a known cause in the place of the symptom that it explains.
+ *
+ * @param needsNoSymptom - Whether the cause counts although the records show no failure
+ */
+export function addStatedCause(
+  parts: DocumentParts,
+  observations: readonly Observation[],
+  stackName: string,
+  needsNoSymptom = false,
+): DocumentParts {
+  const { findings, stacks } = parts;
+  if (listObserved(observations, 'completion').length > 0) return parts;
+  const errors = findings.filter(isErrorFinding);
+  const symptoms = errors.filter(({ code }) => [...EFFECTS, 'SERVICE-NOT-STABLE'].includes(code));
+  // With several failing services, it is not known whose output it is.
+  const symptom = symptoms.length === 1 ? symptoms[0] : undefined;
+  const isOpen = !errors.some(statesCause);
+  const hasLog = errors.some(({ evidence }) =>
+    evidence.some(({ source }) => source === 'container-log'),
+  );
+  const isSuccess = errors.length === 0 && hasSucceeded(stacks);
+  const output = listObserved(observations, 'output');
+  const message = listObserved(observations, 'cause').find(
+    ({ isRecorded }) => isOpen && !isSuccess && !(isRecorded && errors.length === 0),
+  );
+  const readsCrash = !hasLog && (isOpen || errors.every(({ code }) => EFFECTS.includes(code)));
+  const known = message ?? (readsCrash ? findPrintedCause(output) : undefined);
+  const found = known ?? (symptom && isOpen ? explainHealthChecks(symptom, output) : undefined);
+  if (found === undefined || (errors.length === 0 && !needsNoSymptom)) return parts;
+  const { code, title, hint, quote } = found;
+  const source = message ? 'service-event' : 'container-log';
+  const replaced = symptom && !statesCause(symptom) ? symptom : undefined;
+  const { evidence: shown = [], constructPath, affects, failedResources } = replaced ?? {};
+  const explained: Finding = {
+    ...omitUndefined({ constructPath, affects, failedResources }),
+    code,
+    title,
+    hint,
+    severity: isSuccess ? 'warning' : 'error',
+    stackName: symptom?.stackName ?? stackName,
+    logicalId: symptom?.logicalId ?? null,
+    where: symptom?.code === known?.code ? (symptom?.where ?? null) : null,
+    ...(!known && { facts: { isNamed: true } }),
+    evidence: shown.some(({ text }) => text.includes(quote))
+      ? shown
+      : [...shown, { source, atMs: null, text: quote }],
+  };
+  return { ...parts, findings: [explained, ...findings.filter((one) => one !== replaced)] };
+}
+
+function explainHealthChecks(symptom: Finding, output: readonly string[]): StatedCause | undefined {
+  const code = 'TARGET-UNHEALTHY';
+  const { port, answer } = readDetails(symptom);
+  // A check that times out did not reach the server.
+  if (answer === 'timed out' || ![code, 'SERVICE-NOT-STABLE'].includes(symptom.code))
+    return undefined;
+  const request =
+    findLoggedCheck(output) ?? (symptom.code === code ? findRepeatedRequest(output) : undefined);
+  if (request !== undefined) {
+    const title = `The health checks fail: ${request.path} returns ${request.status}`;
+    const hint =
+      "Set the target group's HealthCheckPath to a path that returns 200, or make the application answer this one with 200.";
+    // Many target groups accept a redirect, so it counts only for a target that is unhealthy.
+    const failing = symptom.code === code ? /^[34]/ : /^4/;
+    return failing.test(request.status) ? { code, title, hint, quote: request.line } : undefined;
+  }
+  const addresses = symptom.code === code ? listListenAddresses(output) : [];
+  const isFixed = Number(port) < FIRST_DYNAMIC_PORT;
+  const checked = addresses.filter((one) => !isFixed || one.port === port);
+  if (checked[0] && checked.every(({ isLoopback }) => isLoopback))
+    return {
+      code,
+      title: `The server listens on port ${checked[0].port} only on localhost`,
+      hint: 'The health checks cannot reach it, so ECS replaces every task. Bind the application to 0.0.0.0, typically with a --host option or a HOST variable.',
+      quote: checked[0].line,
+    };
+  // A server on localhost can be behind a proxy of the same task.
+  const open = checked.length === 0 ? addresses.find(({ isLoopback }) => !isLoopback) : undefined;
+  return (
+    open && {
+      code,
+      title: `The server listens on port ${open.port}, but the load balancer checks port ${port}`,
+      hint: `Unless a proxy or a host port forwards port ${port} to it, set ContainerPort to ${open.port} in the task definition and the service, and allow that port in the security group.`,
+      quote: open.line,
+    }
+  );
+}
+
+/** Quotes an error in unknown words after all findings are ranked, so that it decides nothing. */
+export function addContext(
+  result: ResultDocument,
+  observations: readonly Observation[],
+): ResultDocument {
+  const { fragment, diagnosis, assumptions } = result;
+  const [context] = listObserved(observations, 'context');
+  const shown = [
+    ...(fragment?.messages ?? []),
+    ...diagnosis.flatMap(({ evidence }) => evidence.map(({ text }) => text)),
+  ];
+  if (
+    context === undefined ||
+    shown.some((text) => text.includes(context) || context.includes(text))
+  )
+    return result;
+  const [first, ...others] = diagnosis;
+  const hasExited = first?.evidence.some(({ text }) => /Essential ?container/i.test(text));
+  if (first && hasExited && listObserved(observations, 'output').includes(context)) {
+    const line = { source: 'container-log', at: null, text: context } as const;
+    return { ...result, diagnosis: [{ ...first, evidence: [...first.evidence, line] }, ...others] };
+  }
+  return fragment
+    ? { ...result, fragment: { ...fragment, messages: [...fragment.messages, context] } }
+    : { ...result, assumptions: [...assumptions, `The evidence also shows: ${context}`] };
+}
