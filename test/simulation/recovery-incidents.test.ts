@@ -22,7 +22,7 @@ const FREE = /^(CREATE|UPDATE|UPDATE_ROLLBACK|DELETE)_COMPLETE$/;
 /** Well before CloudFormation's timeout of three hours, which would also end a wait. */
 const MAX_WAIT_MS = 75 * MINUTE_MS;
 /** Incidents that few seeds produce, such as a rollback that keeps some tasks or cannot place any. */
-const RARE_SEEDS = [14, 18, 27, 28, 43, 83];
+const RARE_SEEDS = [14, 18, 27, 28, 33, 43, 83];
 const MAX_COMMANDS = 9;
 const HORIZON_MS = 12 * MINUTE_MS;
 
