@@ -1,5 +1,6 @@
 // @slow
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -58,6 +59,26 @@ for (const [template, rows, verdict] of [
       assert.equal(text.split(verdict).length, 2);
     }
   });
+
+test('the sound samples fit 12 rows of 80 columns, and name the containers as the worry', (t) => {
+  const outdir = createTempDir(t);
+  const env = { ...process.env, CDK_OUTDIR: outdir };
+  execFileSync(process.execPath, ['shop.js'], { cwd: join(ROOT, 'templates/shop'), env });
+  const cwd = create(t, {
+    'web.yml': readFileSync(join(ROOT, 'templates/web-service.yml'), 'utf8'),
+  });
+  for (const target of [outdir, 'web.yml'])
+    for (const [args, render] of [
+      [['deploy', target, '--runtime', 'simulation', '--ephemeral'], renderResult],
+      [['check', target], renderCheck],
+    ]) {
+      const { result } = overcastJson(args, cwd);
+      if (result.proof?.next) result.proof.next.command = 'overcast-cfn check';
+      const text = render(result, { color: 0, verbose: false, width: 80 });
+      assert.ok(countRows(text) <= 12, text);
+      assert.match(text, /^Not checked {2}whether the containers start and stay healthy/m);
+    }
+});
 
 test('a pasted line of the AWS CLI deploys locally, and other commands find its stack', (t) => {
   const cwd = create(t, {

@@ -15,22 +15,66 @@ const SHOWN_NAMES = 3;
 /** Shorter sentences have too little in common to count as repeats. */
 const MIN_SHARED_WORDS = 5;
 
+const CONTAINER_QUESTIONS: { readonly [Area in ProofArea]?: string } = {
+  'container-start': 'start',
+  health: 'stay healthy',
+};
+
+interface NamedArea extends Pick<AreaCoverage, 'status' | 'reasons'> {
+  readonly name: string;
+}
+
 /** Groups the areas by status, with one item for those that have the same reasons. */
 export function describeCoverage(
   proof: Proof | undefined,
 ): Record<'checked' | 'unchecked', string[]> {
+  const { areas = [] } = proof ?? {};
+  const containers = areas.filter(
+    ({ area, status }) => area in CONTAINER_QUESTIONS && status !== 'checked',
+  );
+  const named = [
+    ...askAboutContainers(containers),
+    ...areas.flatMap((one) =>
+      containers.includes(one) ? [] : { ...one, name: AREA_NAMES[one.area] },
+    ),
+  ];
   const list = (status: AreaCoverage['status']): string[] => {
     const names = new Map<string, string[]>();
-    for (const item of proof?.areas.filter((area) => area.status === status) ?? []) {
-      const why = item.reasons.length === 0 ? '' : ` (${item.reasons.join('; ')})`;
-      names.set(why, [...(names.get(why) ?? []), AREA_NAMES[item.area]]);
+    for (const { name, reasons } of named.filter((one) => one.status === status)) {
+      const why = reasons.length === 0 ? '' : ` (${reasons.join('; ')})`;
+      names.set(why, [...(names.get(why) ?? []), name]);
     }
-    return [...names].map(([why, areas]) => `${areas.join(', ')}${why}`);
+    return [...names].map(([why, listed]) => {
+      const isAll = status === 'unchecked' && listed.length > 1 && listed.length === named.length;
+      return `${isAll ? 'the whole deployment' : listed.join(', ')}${why}`;
+    });
   };
   return {
     checked: list('checked'),
     unchecked: [...list('unchecked'), ...list('partial').map((text) => `part of the ${text}`)],
   };
+}
+
+export function ranNoContainer(areas: readonly AreaCoverage[]): boolean {
+  return areas.some(
+    ({ status, reasons }) => status === 'unchecked' && reasons.includes('containers not run'),
+  );
+}
+
+/** The two areas are one question if they have the same limits, or if no container ran. */
+function askAboutContainers(areas: readonly AreaCoverage[]): readonly NamedArea[] {
+  const [first, second] = areas;
+  if (first === undefined) return [];
+  const open = areas.filter(({ status }) => status === 'unchecked');
+  const isOne =
+    second === undefined ||
+    ranNoContainer(areas) ||
+    (first.status === second.status && `${first.reasons}` === `${second.reasons}`);
+  if (!isOne) return areas.flatMap((one) => askAboutContainers([one]));
+  const reasons = new Set((open.length > 0 ? open : areas).flatMap((one) => one.reasons));
+  const verbs = areas.map(({ area }) => CONTAINER_QUESTIONS[area]).join(' and ');
+  const name = `whether ${open.length > 0 ? 'the' : 'all'} containers ${verbs}`;
+  return [{ name, status: 'unchecked', reasons: [...reasons] }];
 }
 
 export function describeNextStep({ purpose, options, command }: NextStep) {

@@ -1,5 +1,6 @@
 // Fits a result into the rows of a terminal.
 
+import { stripVTControlCharacters } from 'node:util';
 import type { ResultDocument } from '../result/index.ts';
 import { DETAILS, type TextOptions } from './render-context.ts';
 import { isProminent } from './severities.ts';
@@ -22,8 +23,11 @@ export function fitScreen<Options extends TextOptions>(
     return omits.includes('blank-lines') ? lines.filter(Boolean) : lines;
   };
   const room = findRoom(result, options);
+  // A URL or a command is never wrapped, so the terminal gives it further rows.
+  const countRows = (line: string): number =>
+    Math.ceil(stripVTControlCharacters(line).length / (options.width ?? 1)) || 1;
   const fits = (omits: Parameters<typeof render>[0]): boolean =>
-    room === undefined || render(omits).length <= room;
+    room === undefined || render(omits).reduce((sum, line) => sum + countRows(line), 0) <= room;
   let omits = DETAILS.slice(0, 0);
   while (omits.length < DETAILS.length && !fits(omits)) omits = DETAILS.slice(0, omits.length + 1);
   for (const detail of omits.toReversed()) {

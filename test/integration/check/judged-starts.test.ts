@@ -412,7 +412,7 @@ test('an outside target group is named as not checked, and a renamed container c
   const { result, text } = await checkChange(t, base, change, { predict: false });
   assert.deepEqual([result.verdict, result.project?.uncheckedChanges], ['stable', undefined], text);
   assert.equal(result.proof?.areas.find(({ area }) => area === 'health')?.status, 'unchecked');
-  assert.match(text, /Not checked .*health \(target group outside the template/);
+  assert.match(text, /Not checked .*stay healthy \(target group outside the template/);
 });
 
 for (const [Value, count] of [

@@ -8,7 +8,7 @@ import { describeInvestigation } from '../investigation-text.ts';
 import { listSkippedWork, markAssumption, NOT_CHECKED } from '../not-checked.ts';
 import { listPlaceholders } from '../origin-text.ts';
 import { describeChoice, isUncertain } from '../project-text.ts';
-import { describeCoverage } from '../proof-text.ts';
+import { describeCoverage, ranNoContainer } from '../proof-text.ts';
 import { joinFirst, pluralize } from '../text.ts';
 import { SHOWN_CHANGES } from '../unchecked-changes.ts';
 import type { CheckOptions } from './problems.ts';
@@ -73,9 +73,11 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
 function omitImpliedAssumptions(result: ResultDocument): ResultDocument {
   const { proof, runtime, assumptions } = result;
   if (runtime.kind !== 'simulation') return result;
-  const open: readonly string[] = (proof?.areas ?? []).flatMap(({ area, status }) =>
-    status === 'unchecked' ? area : [],
-  );
+  const { areas = [] } = proof ?? {};
+  const open: readonly string[] = [
+    ...areas.flatMap(({ area, status }) => (status === 'unchecked' ? area : [])),
+    ...(ranNoContainer(areas) ? ['container-start'] : []),
+  ];
   return {
     ...result,
     assumptions: assumptions.filter((text) => !open.includes(proof?.assumptionKinds?.[text] ?? '')),
