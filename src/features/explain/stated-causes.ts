@@ -26,7 +26,7 @@ const EFFECTS: readonly Finding['code'][] = ['TARGET-UNHEALTHY', 'CHECK-FAILS', 
 /**
  * Puts a known cause in the place of the symptom that it explains.
  *
- * @param needsNoSymptom - Whether the cause counts although the records show no failure
+ * @param needsNoSymptom - Whether a container's error counts although the records show no failure
  */
 export function addStatedCause(
   parts: DocumentParts,
@@ -52,7 +52,7 @@ export function addStatedCause(
   const readsCrash = !hasLog && (isOpen || errors.every(({ code }) => EFFECTS.includes(code)));
   const known = message ?? (readsCrash ? findPrintedCause(output) : undefined);
   const found = known ?? (symptom && isOpen ? explainHealthChecks(symptom, output) : undefined);
-  if (found === undefined || (errors.length === 0 && !needsNoSymptom)) return parts;
+  if (found === undefined || (errors.length === 0 && !message && !needsNoSymptom)) return parts;
   const { code, title, hint, quote } = found;
   const source = message ? 'service-event' : 'container-log';
   const replaced = symptom && !statesCause(symptom) ? symptom : undefined;

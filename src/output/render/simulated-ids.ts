@@ -3,6 +3,7 @@ import { getResourceName, listConstructNames } from './constructs.ts';
 
 const REQUEST_OR_TASK =
   / \((?:Service: [^()]*Request ID|RequestToken|SDK Attempt Count): [^()]*\)|(?<!:) \(task [\da-f]{32}\)| \(deployment ecs-svc\/\d+\)/g;
+const INITIATOR = /(?<=initiated by )\(deployment ecs-svc\/\d+\)/g;
 const ARN = /arn:[\w:/!-]*[\w-]/g;
 /** RDS creates this secret, so it is no resource of a stack. */
 const MANAGED_SECRET = /^arn:[\w-]+:secretsmanager:[\w-]+:0{12}:secret:rds!(db|cluster)-/;
@@ -23,7 +24,11 @@ export function omitSimulatedIds(result: ResultDocument): ResultDocument {
   const rename = (id: string): string =>
     names.get(id) ?? nameManagedSecret(id, result) ?? TARGET_GROUP.exec(id)?.[1] ?? id;
   const clean = (text: string): string =>
-    text.replace(REQUEST_OR_TASK, '').replace(ARN, rename).replace(NAME, rename);
+    text
+      .replace(INITIATOR, 'a deployment')
+      .replace(REQUEST_OR_TASK, '')
+      .replace(ARN, rename)
+      .replace(NAME, rename);
   // A hint can have a command, which needs the real names of a deployed stack.
   const cleanHint = (text: string): string =>
     text.replace(ARN, (arn) => (arn.includes(':000000000000:') ? rename(arn) : arn));

@@ -153,6 +153,13 @@ for (const [seed, [symptom, toResponse]] of SYMPTOMS.entries())
     }
   });
 
+test('a known cause counts beside a stack that is still in progress', async (t) => {
+  const stacks = JSON.stringify({
+    Stacks: [{ StackName: 'press', StackStatus: 'UPDATE_IN_PROGRESS' }],
+  });
+  assert.match(await explain(t, stacks, SPLIT_RULE), /^found .*exactly one target group/);
+});
+
 test('a known cause in one file does not quote the environment value of another', async (t) => {
   const environment = [{ name: 'INK', value: 'zqzq47zq' }];
   const taskDefinition = { family: 'ink', containerDefinitions: [{ name: 'ink', environment }] };

@@ -54,6 +54,20 @@ STABLE  demo  CREATE_COMPLETE after 1 min 5 s (simulated); containers not run
   );
 });
 
+test('a stop reason stays a sentence without the ID of its deployment', () => {
+  const stoppedReason = 'Scaling activity initiated by (deployment ecs-svc/123)';
+  const tasks = FAILING_SERVICE.tasks.map((one) => ({
+    ...one,
+    stopCode: 'ServiceSchedulerInitiated',
+    stoppedReason,
+  }));
+  const stacks = FAILING.stacks.map((one) => ({
+    ...one,
+    services: [{ ...FAILING_SERVICE, tasks }],
+  }));
+  assert.match(renderResult({ ...FAILING, stacks }, brief), /initiated by a deployment$/m);
+});
+
 test('a service shows its published ports', () => {
   const [task] = FAILING.stacks[0]?.services[0]?.tasks ?? [];
   const [container] = task?.containers ?? [];
