@@ -68,7 +68,12 @@ export function describePrediction(stack: StackResult): string | undefined {
   if (outcome === undefined || onAws === undefined || onAws.minutes.high <= 1 || onAws.pauses)
     return outcome;
   const names = listConstructNames(resources);
-  return `${outcome}; ${onAws.dominatedBy.replace(/\w+/g, (word) => names.get(word) ?? word)}`;
+  // The type of the resource would take a second row.
+  const reason = onAws.dominatedBy.replace(
+    /^the slowest resource is (\S+) \(\S+\), at/,
+    '$1 takes longest,',
+  );
+  return `${outcome}; ${reason.replace(/\w+/g, (word) => names.get(word) ?? word)}`;
 }
 
 export function describeExpressMode({ onAws }: StackResult): string | undefined {

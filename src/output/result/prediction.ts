@@ -111,7 +111,7 @@ function describeBottleneck({ steps }: Span, isHang: boolean): string {
   if (longest === undefined || longest.ms === 0) return 'the operation finishes within a minute';
   const { logicalId, type, ms } = longest;
   if (isHang) return `${logicalId} (${type}) reaches its timeout`;
-  return `${logicalId} takes longest, about ${formatRounded(ms)}`;
+  return `the slowest resource is ${logicalId} (${type}), at about ${formatRounded(ms)}`;
 }
 
 function describeNoOperation({ verdict }: StackResult): string {

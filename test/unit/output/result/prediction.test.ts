@@ -65,7 +65,7 @@ const cases: readonly (readonly [string, StackResult, string])[] = [
       [10 * MINUTE_MS, 'B', 'CREATE_COMPLETE'],
       [10 * MINUTE_MS, 'web', 'CREATE_COMPLETE'],
     ]),
-    '8 to 16: B takes longest, about 8 min',
+    '8 to 16: the slowest resource is B (AWS::X::Y), at about 8 min',
   ],
   [
     'a failed operation lasts until the failure, excluding the rollback',
@@ -79,7 +79,7 @@ const cases: readonly (readonly [string, StackResult, string])[] = [
       ],
       'A',
     ),
-    '4 to 8: A takes longest, about 5 min',
+    '4 to 8: the slowest resource is A (AWS::X::Y), at about 5 min',
   ],
   [
     'a timeout has a fixed duration rather than an estimated range',
@@ -120,7 +120,7 @@ const cases: readonly (readonly [string, StackResult, string])[] = [
       [10 * MINUTE_MS, 'A', 'DELETE_COMPLETE'],
       [10 * MINUTE_MS, 'web', 'UPDATE_COMPLETE'],
     ]),
-    '8 to 16: B takes longest, about 8 min',
+    '8 to 16: the slowest resource is B (AWS::X::Y), at about 8 min',
   ],
   [
     'an invalid request fails immediately',
