@@ -131,7 +131,7 @@ test('an app gets the variables of the configuration, and otherwise the hint nam
   assert.equal((await check({ directory })).result.verdict, 'stable');
 });
 
-test('an app that loses its last service is an update, and one that had none is skipped', async (t) => {
+test('an app that loses its last service is an update, and one that has none needs a base', async (t) => {
   const update = async (web: object) => {
     const directory = createProject(t, { web, metadata: ERROR });
     commitProject(directory);
@@ -140,7 +140,9 @@ test('an app that loses its last service is an update, and one that had none is 
   };
   const { stacks } = await update(SERVICE);
   assert.equal(stacks.find(({ stackName }) => stackName === 'Web')?.status, 'UPDATE_COMPLETE');
-  assert.match((await update(QUEUE)).diagnosis[0]?.title ?? '', /^No CDK app/);
+  assert.equal((await update(QUEUE)).verdict, 'stable');
+  const { result } = await check({ directory: createProject(t, { web: QUEUE }) });
+  assert.match(result.diagnosis[0]?.title ?? '', /^No CDK app/);
 });
 
 test('a project whose app fails under deploy is named after its directory', (t) => {
