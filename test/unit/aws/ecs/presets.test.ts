@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createEcs } from '../../../../src/aws/ecs/index.ts';
+import { createEcs, registerInstances } from '../../../../src/aws/ecs/index.ts';
 import { PRESETS } from '../../../../src/aws/ecs/presets.ts';
 import type { JsonObject, ServiceArn } from '../../../../src/base/common/index.ts';
 import type { World } from '../../../../src/runtime/world/index.ts';
@@ -354,6 +354,28 @@ for (const timing of ['local', 'aws'] as const) {
     assert.equal(getPrimary(world, service).rolloutState, 'COMPLETED');
   });
 }
+
+test('5.41, 10.24: with AWS timing, an identical placement failure event repeats after 6 hours', () => {
+  const world = createEcsWorld();
+  const context = getEcsContext(world, 'aws');
+  const ecs = createEcs(context);
+  ecs.api.createCluster({ clusterName: 'main' });
+  registerInstances(context, 'main', [{ cpuUnits: 1_024, memoryMebibytes: 512 }]);
+  const app = { name: 'app', image: 'web:1', memory: 2_048 };
+  ecs.registerTaskDefinition({ family: 'web', containerDefinitions: [app] });
+  const input = { cluster: 'main', serviceName: 'web', taskDefinition: 'web', launchType: 'EC2' };
+  const { service } = ecs.createService({ ...input, desiredCount: 1 });
+  const counts = [5, 2].map((hours) => {
+    advanceTime(world, hours * 3_600_000);
+    // A new instance makes the scheduler try again.
+    registerInstances(getEcsContext(world, 'aws'), 'main', [
+      { cpuUnits: 1_024, memoryMebibytes: 256 },
+    ]);
+    advanceTime(world, 60_000);
+    return listEventTexts(world, service).filter((text) => text.includes('unable to place')).length;
+  });
+  assert.deepEqual(counts, [1, 2]);
+});
 
 test('10.24: with AWS timing, each failed start has an event', () => {
   const { world, service } = createWebWithAwsTiming({ 'web:1': { pull: ['not-found'] } });
