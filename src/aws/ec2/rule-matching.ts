@@ -96,13 +96,21 @@ export function toPortRange({
   };
 }
 
+/** A port from an unresolved reference is 0 or NaN, and can be any that the rule opens. */
 export function ruleIncludesPort(rule: JsonObject, port: number): boolean {
-  return includesTcpPort(rule['IpProtocol'], rule['FromPort'], rule['ToPort'], port);
+  const from = port > 0 ? rule['FromPort'] : undefined;
+  return includesTcpPort(rule['IpProtocol'], from, rule['ToPort'], port);
 }
 
 export function aclEntryIncludesPort(entry: JsonObject, port: number): boolean {
   const ports = isObject(entry['PortRange']) ? entry['PortRange'] : {};
-  return includesTcpPort(entry['Protocol'], ports['From'], ports['To'], port);
+  const mayAllow = !(port > 0) && String(entry['RuleAction']).toLowerCase() === 'allow';
+  return includesTcpPort(
+    entry['Protocol'],
+    mayAllow ? undefined : ports['From'],
+    ports['To'],
+    port,
+  );
 }
 
 function includesTcpPort(

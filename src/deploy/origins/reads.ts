@@ -297,6 +297,12 @@ function listAbsent(models: StackModels, types: readonly string[]): readonly Val
   );
 }
 
+/** Such a port is taken to match any rule, so no other value would open the path. */
+function isUnresolvedPort(models: StackModels, { stackName, path }: ValueLocation): boolean {
+  const model = models.get(stackName);
+  return String(model && getModelValue(model, path)).includes('{{resolve:');
+}
+
 function readNetworkPath(context: ReadContext): Reads {
   const { finding, located, models, services, tasks, targetGroups } = context;
   const { stackName } = finding;
@@ -312,7 +318,7 @@ function readNetworkPath(context: ReadContext): Reads {
   const needed = findValues(
     [...tasks, ...targetGroups],
     /\.(ContainerPort|HostPort|HealthCheckPort)$/,
-  );
+  ).filter((at) => !isUnresolvedPort(models, at));
   const peers = [
     ...findValues(rules, /\.(CidrIp|\w+SecurityGroupId)$/),
     ...listAbsent(models, RULE_TYPES),

@@ -57,6 +57,19 @@ describe('a value that only the account knows gives no error', () => {
     assert.deepEqual([result.verdict, listNewCodes(result)[0]], ['failed', 'TASK-CANNOT-REACH']);
   });
 
+  test('a security group that opens no port blocks with any port', (t) => {
+    const close = (text: string) => {
+      const body = JSON.parse(text);
+      body.Resources.TaskSecurityGroup.Properties.SecurityGroupIngress = [];
+      return JSON.stringify(body);
+    };
+    for (const source of SOURCES) {
+      const { verdict, diagnosis } = check(t, /^(Container|)Port$/, source, {}, close);
+      assert.equal(verdict, source === STORED ? 'failed' : 'undetermined');
+      assert.doesNotMatch(JSON.stringify(diagnosis), /NaN/);
+    }
+  });
+
   test('a parameter that is missing, or has a wrong value, is an error', (t) => {
     for (const world of ['{ missing: { ssm: [/shop/value] } }', '{ ssm: { /shop/value: EC2 } }']) {
       const files = { 'overcast-cfn.yml': 'scenario: facts.yml', 'facts.yml': `world: ${world}` };

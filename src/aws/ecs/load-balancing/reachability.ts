@@ -210,10 +210,14 @@ function describeBlockedRoute(
   { loadBalancer, group, target: { port, interface: target } }: CheckedTarget,
 ): readonly PreconditionFailure[] {
   if (route.reaches || target === null) return [];
-  const { text: cause, resource, property, peerGroup } = route.blocker;
+  const isKnown = port > 0;
+  const text = route.blocker.text.replace(/\bTCP (NaN|0)\b/, 'TCP traffic');
+  const blocker = { ...route.blocker, text };
+  const { text: cause, resource, property, peerGroup } = blocker;
   const isDynamic = port === DYNAMIC_PORT;
   const [first, last] = isDynamic ? DYNAMIC_PORTS : ([port, port] as const);
-  const ports = isDynamic ? `ports ${first} to ${last}` : `port ${port}`;
+  const fixed = isKnown ? `port ${port}` : 'their port';
+  const ports = isDynamic ? `ports ${first} to ${last}` : fixed;
   const at = resource === null ? null : { ...resource, path: property === null ? [] : [property] };
   const reason = stoppedReason.failedTargetChecks(group);
   if (loadBalancer === LATTICE) {
@@ -229,7 +233,7 @@ function describeBlockedRoute(
         hint,
         reason,
         at,
-        lacks,
+        ...(isKnown && { lacks }),
       },
     ];
   }
@@ -238,8 +242,8 @@ function describeBlockedRoute(
   const hops = listNetworkHops(getNetworkTopology(account.other, account.ec2), {
     from: from ?? null,
     to: { subnets: [target.subnet], securityGroups: target.securityGroups },
-    port: isDynamic ? `${first} to ${last}` : port,
-    blockers: [route.blocker],
+    port: isDynamic ? `${first} to ${last}` : isKnown ? port : 'traffic',
+    blockers: [blocker],
   });
   const peer =
     groups === null
@@ -266,13 +270,14 @@ function describeBlockedRoute(
         ...hops,
         { kind: 'task', names: [] },
       ],
-      ...((property === 'SecurityGroupIngress' || property === 'SecurityGroupEgress') && {
-        lacks: {
-          ports: [first, last],
-          from: groups?.[0] ?? null,
-          ...(peerGroup && { to: peerGroup }),
-        },
-      }),
+      ...(isKnown &&
+        (property === 'SecurityGroupIngress' || property === 'SecurityGroupEgress') && {
+          lacks: {
+            ports: [first, last],
+            from: groups?.[0] ?? null,
+            ...(peerGroup && { to: peerGroup }),
+          },
+        }),
     },
   ];
 }
@@ -305,8 +310,7 @@ function findRoute(
   { account }: Pick<EcsContext, 'account'>,
   { loadBalancer, group, target }: CheckedTarget,
 ): Reachability {
-  // A port from an unresolved reference is not a number.
-  if (target.interface === null || !(target.port > 0)) return OPEN;
+  if (target.interface === null) return OPEN;
   const { subnet, securityGroups } = target.interface;
   const to = { subnets: [subnet], securityGroups };
   const facts = getNetworkTopology(account.other, account.ec2, account);
