@@ -29,6 +29,8 @@ export type Observation = {
 }[keyof ObservedValues];
 
 const LOG_LINES_READ = 200;
+/** These values are no secrets, and show where a server listens. */
+const LOOPBACK = ['127.0.0.1', 'localhost'];
 
 /** Gives one observation for each value that is defined. */
 export function observe<Kind extends keyof ObservedValues>(
@@ -58,7 +60,10 @@ export function completeObservations(
   { logs }: DescribeResponses,
   resolved: readonly JsonValue[] = [],
 ): readonly Observation[] {
-  const hidden = listEnvironmentValues([...listObserved(observations, 'record'), ...resolved]);
+  const hidden = listEnvironmentValues([
+    ...listObserved(observations, 'record'),
+    ...resolved,
+  ]).filter((value) => !LOOPBACK.includes(value));
   const mask = (text: string): string => maskOutput(text, hidden);
   const containers = new Set(
     logs.map((event) => readStringField(event, 'logStreamName').split('/').at(-2)),

@@ -39,12 +39,15 @@ const CRASH =
  * Returns the output of containers: what follows a message of AWS or the start of a log, up to the next
  * step of a job. Earlier lines count if they stand apart or show a crash, or if the text is about tasks.
  */
-export function selectOutput(lines: readonly RestoredLine[]): readonly string[] {
+export function selectOutput(
+  lines: readonly RestoredLine[],
+  hasResponses = false,
+): readonly string[] {
   const output: string[] = [];
   let section: RestoredLine[] = [];
   let source: 'unknown' | 'step' | 'log' = 'unknown';
   const isAboutTasks = lines.some(({ text }) => TASK_MESSAGE.test(text));
-  const hasDeployment = lines.some(isAwsMessage);
+  const hasDeployment = hasResponses || lines.some(isAwsMessage);
   const close = (isShown: boolean): void => {
     const own = source === 'log' || (source === 'unknown' && isShown) ? section : [];
     for (const line of own)
@@ -77,9 +80,12 @@ function isAwsMessage({ text }: RestoredLine): boolean {
 }
 
 /** Returns what the catalog knows as a cause, among the messages of AWS and of deployment tools. */
-export function findStatedCause(lines: readonly RestoredLine[]): StatedCause | undefined {
+export function findStatedCause(
+  lines: readonly RestoredLine[],
+  hasResponses = false,
+): StatedCause | undefined {
   const marked = lines.filter(({ sources }) => sources.has('deployment'));
-  // An error of a tool did not stop a deployment that reached its tasks.
+  // An error of a tool did not stop a deployment that reached its tasks, or that AWS describes.
   const hasTasks = lines.some(
     ({ text }) => TASK_MESSAGE.test(text) || /Circuit Breaker|stabilize/i.test(text),
   );
@@ -87,7 +93,7 @@ export function findStatedCause(lines: readonly RestoredLine[]): StatedCause | u
     findKnownCause(DEPLOYMENT_ERRORS, marked, 'DEPLOYMENT-FAILED') ??
     findKnownCause(
       TOOL_ERRORS.filter(({ code }) => code !== 'APP-NOT-SYNTHESIZED' || !lines.some(isAwsMessage)),
-      hasTasks ? [] : lines,
+      hasTasks || hasResponses ? [] : lines,
       'DEPLOYMENT-FAILED',
     ) ??
     findKnownCause(PLACEMENT_REFUSALS, lines, 'NO-ROOM')

@@ -68,8 +68,8 @@ export function readPaste(input: string, isAlone: boolean): Paste {
   const messages = found.filter(
     ({ kind }) => isAlone || logs.length === 0 || !/known|symptom/.test(kind),
   );
-  const printedLines = selectOutput(parts);
-  const cause = findStatedCause(parts);
+  const printedLines = selectOutput(parts, !isAlone);
+  const cause = findStatedCause(parts, !isAlone);
   const crash = cause ? undefined : findPrintedCause(printedLines);
   const context = quoteContext(listOtherLines(parts), crash ? printedLines : []);
   const error = (cause ?? crash)?.quote ?? context;
@@ -91,7 +91,10 @@ export function readPaste(input: string, isAlone: boolean): Paste {
   const kept = isFragment
     ? logs.filter((row) => 'logStreamName' in row && !output)
     : shortenLog(logs);
-  const bare = isUnread && !isAlone && error ? [{ timestamp: '', message: error }] : [];
+  const bare =
+    isUnread && !isAlone && error && printedLines.some(Boolean)
+      ? [{ timestamp: '', message: error }]
+      : [];
   const notes = [
     ...quotes.map((quote) => `The text shows: ${quote}`),
     ...(isFragment || isUnread ? [FRAGMENT] : []),
@@ -111,7 +114,8 @@ export function readPaste(input: string, isAlone: boolean): Paste {
       ...observe('cause', [cause]),
       ...observe('output', [earlier, ...printedLines.slice(-LOG_LINES_KEPT)]),
       ...observe('context', [context]),
-      ...observe('completion', [findCompletion(parts)]),
+      // The responses say how the deployment ended.
+      ...observe('completion', [isAlone ? findCompletion(parts) : undefined]),
     ],
     hasError: error !== undefined,
     isUnrelated: isUnread && quotes.length === 0 && !crash,

@@ -153,6 +153,21 @@ for (const [seed, [symptom, toResponse]] of SYMPTOMS.entries())
     }
   });
 
+test('another step of a job changes nothing beside a response', async (t) => {
+  const response = JSON.stringify(toStack(BREAKER));
+  const alone = await explain(t, response);
+  for (const step of STEPS) assert.equal(await explain(t, step, response), alone, step);
+  assert.match(await explain(t, response, CRASH, '✅  Network'), /^found .*load a module/);
+});
+
+test('a variable with the loopback address does not hide where the server listens', async (t) => {
+  const environment = [{ name: 'HOST', value: '127.0.0.1' }];
+  const taskDefinition = { family: 'ink', containerDefinitions: [{ name: 'ink', environment }] };
+  const responses = [toService(UNHEALTHY), { taskDefinition }].map((one) => JSON.stringify(one));
+  for (const log of [LOCAL, JSON.stringify(toLog(LOCAL))])
+    assert.match(await explain(t, ...responses, log), /^found .*only on localhost/);
+});
+
 test('a known cause counts beside a stack that is still in progress', async (t) => {
   const stacks = JSON.stringify({
     Stacks: [{ StackName: 'press', StackStatus: 'UPDATE_IN_PROGRESS' }],
