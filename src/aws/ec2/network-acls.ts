@@ -1,7 +1,12 @@
 import { asNonEmptyString, type JsonObject } from '../../base/common/index.ts';
 import { formatActorAssumption } from '../actors/index.ts';
 import { type Reachability, requireAllPaths, toReachable, toUnreachable } from './reachability.ts';
-import { aclEntryIncludesPort, matchCidr, type NetworkPeer } from './rule-matching.ts';
+import {
+  aclEntryIncludesPort,
+  formatTraffic,
+  matchCidr,
+  type NetworkPeer,
+} from './rule-matching.ts';
 import type { TrafficDirection } from './security-groups.ts';
 import { findEc2Resource, isTrue, type NetworkTopology } from './topology.ts';
 
@@ -74,6 +79,6 @@ function evaluateAcl(
     }
     if (covers === 'yes') break;
   }
-  const traffic = `TCP ${port} ${isOut ? 'to' : 'from'} ${peer.name}`;
+  const traffic = `${formatTraffic(port)} ${isOut ? 'to' : 'from'} ${peer.name}`;
   return toUnreachable('NetworkAcl', id, null, `network ACL ${id} blocks ${traffic}`);
 }

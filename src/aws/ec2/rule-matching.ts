@@ -96,6 +96,11 @@ export function toPortRange({
   };
 }
 
+/** Names the traffic to a port, which an unresolved reference leaves unknown. */
+export function formatTraffic(port: number): string {
+  return port > 0 ? `TCP ${port}` : 'TCP traffic';
+}
+
 /** A port from an unresolved reference is 0 or NaN, and can be any that the rule opens. */
 export function ruleIncludesPort(rule: JsonObject, port: number): boolean {
   const from = port > 0 ? rule['FromPort'] : undefined;

@@ -4,6 +4,7 @@ import { getRuleRevoker } from '../resources/index.ts';
 import { chooseBestPath, type Reachability, toReachable, toUnreachable } from './reachability.ts';
 import {
   formatRulePeer,
+  formatTraffic,
   matchRulePeer,
   type NetworkPeer,
   ruleIncludesPort,
@@ -112,7 +113,7 @@ function checkGroup(
   if (actor !== undefined)
     return toReachable(id, formatActorAssumption(formatAssumption(id, direction), actor));
   if (direction === 'out') {
-    const text = `security group ${id} does not allow outbound TCP ${port} to ${peer.name}`;
+    const text = `security group ${id} does not allow outbound ${formatTraffic(port)} to ${peer.name}`;
     const { blocker } = toUnreachable('SecurityGroup', id, 'SecurityGroupEgress', text);
     const [peerGroup] = peer.securityGroups;
     return { reaches: false, blocker: { ...blocker, ...(peerGroup && { peerGroup }) } };
@@ -125,7 +126,7 @@ function checkGroup(
   const revocationNote = revoked
     ? ` (deleting the identical rule ${getRuleRevoker(revoked)} revoked it; change the rule in an update to restore it)`
     : '';
-  const text = `security group ${id} does not allow inbound TCP ${port} from ${peer.name}${revocationNote}`;
+  const text = `security group ${id} does not allow inbound ${formatTraffic(port)} from ${peer.name}${revocationNote}`;
   return toUnreachable('SecurityGroup', id, 'SecurityGroupIngress', text);
 }
 

@@ -211,9 +211,7 @@ function describeBlockedRoute(
 ): readonly PreconditionFailure[] {
   if (route.reaches || target === null) return [];
   const isKnown = port > 0;
-  const text = route.blocker.text.replace(/\bTCP (NaN|0)\b/, 'TCP traffic');
-  const blocker = { ...route.blocker, text };
-  const { text: cause, resource, property, peerGroup } = blocker;
+  const { text: cause, resource, property, peerGroup } = route.blocker;
   const isDynamic = port === DYNAMIC_PORT;
   const [first, last] = isDynamic ? DYNAMIC_PORTS : ([port, port] as const);
   const fixed = isKnown ? `port ${port}` : 'their port';
@@ -243,7 +241,7 @@ function describeBlockedRoute(
     from: from ?? null,
     to: { subnets: [target.subnet], securityGroups: target.securityGroups },
     port: isDynamic ? `${first} to ${last}` : isKnown ? port : 'traffic',
-    blockers: [blocker],
+    blockers: [route.blocker],
   });
   const peer =
     groups === null
