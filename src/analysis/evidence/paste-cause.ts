@@ -31,6 +31,8 @@ const FRAME = /^(?:at |File "|from \S+:\d|raise |throw |\.\.\. \d)/;
 const LOG_START =
   /\b(?:aws|docker|svc|job) logs\b|^.{0,60}\blogs?(?: from .*| output)?:$|\/[\da-f]{32} /i;
 const STEP_START = /^(?:##\[group\]|Run \S|[$+] \S|Post job)|Running command /;
+/** Yarn prints this, and then its script in the form of a step, also in a container. */
+const YARN_START = /^yarn run v\d/;
 const TEST_SUMMARY = /\b\d+ (?:passed|passing)\b|^Tests run: |^Ran \d+ tests|^PASS /;
 const CRASH =
   /^Traceback|^panic: |Exception in thread|Unhandled exception|^Node\.js v\d|^exec \S+: /;
@@ -54,8 +56,9 @@ export function selectOutput(
       if (!FRAME.test(line.text) && !/#\d+ /.test(line.prefix)) output.push(restoreLevel(line));
     section = [];
   };
-  for (const line of lines) {
+  for (const [index, line] of lines.entries()) {
     const whole = line.prefix + line.text;
+    const isScript = YARN_START.test(lines[index - 1]?.text ?? '');
     if (AWS_MESSAGE.test(line.text.replace('AccessDeniedException', ''))) {
       close(
         isAboutTasks ||
@@ -65,7 +68,7 @@ export function selectOutput(
     } else if (LOG_START.test(whole)) {
       close(true);
       [source, section] = ['log', [line]];
-    } else if (STEP_START.test(line.text) && hasDeployment) {
+    } else if (STEP_START.test(line.text) && hasDeployment && !isScript) {
       close(false);
       source = 'step';
     } else if (TEST_SUMMARY.test(whole)) [source, section] = ['step', []];

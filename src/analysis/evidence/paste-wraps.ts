@@ -1,6 +1,6 @@
 /** Puts each message of a pasted text on one line. The catalog decides first, and punctuation second. */
 import { MASK, maskOutput } from '../../base/common/index.ts';
-import { isServerLine, STARTS } from '../../base/messages/index.ts';
+import { isServerLine, listListenAddresses, STARTS } from '../../base/messages/index.ts';
 import {
   DISTINCT_LENGTH,
   getCatalog,
@@ -129,7 +129,7 @@ function isContinued(
     return false;
   if (text.endsWith(')') && REASON_END.test(end)) return false;
   // A gap in a wording must not join the lines after a complete event or log line to it.
-  const isComplete = /\(reason [^()]+\)\.$/.test(end) || (sources.size === 0 && isServerLine(text));
+  const isComplete = /\(reason [^()]+\)\.$/.test(end) || isCompleteServerLine(text, sources);
   if (isComplete && !NEXT_SENTENCE.test(next.text)) return false;
   if (next.joint !== undefined || (splitsSecret(text, next) && !endsInSecret(end))) return true;
   const isOpen =
@@ -157,6 +157,12 @@ function isContinued(
     next.sources.has('reason') ||
     !/^[A-Z][a-z]+(?:[ :]|$)/.test(next.text)
   );
+}
+
+/** A listen address can also fit the end of an error that a program printed earlier. */
+function isCompleteServerLine(text: string, sources: ReadonlySet<MessageSource>): boolean {
+  if (sources.size === 0) return isServerLine(text);
+  return sources.size === 1 && sources.has('output') && listListenAddresses([text]).length > 0;
 }
 
 /** Decides only how a name or an unknown word is spelled. */

@@ -11,6 +11,7 @@ const BREAKER = `Resource handler returned message: "Error occurred during opera
 const UNHEALTHY =
   '(service ink) (port 8000) is unhealthy in (target-group ink) due to (reason Health checks failed).';
 const CRASH = "Traceback (most recent call last):\nModuleNotFoundError: No module named 'press'";
+const YARN_CRASH = "yarn run v1.22.19\n$ node server.js\nError: Cannot find module 'press'";
 const REDIRECT = '10.0.1.9 - - "GET / HTTP/1.1" 302 0 "-" "ELB-HealthChecker/2.0"';
 const LOCAL = 'Running on http://127.0.0.1:8000';
 
@@ -41,6 +42,7 @@ const INCIDENTS: readonly (readonly [texts: string[], expected: RegExp])[] = [
   ],
   [[BREAKER, REDIRECT], /^unknown /],
   [[UNHEALTHY, REDIRECT], /^found .*returns 302/],
+  [[BREAKER, YARN_CRASH], /^found .*load a module/],
 ];
 const HEADINGS = [
   'There was an error deploying ink',
@@ -50,6 +52,7 @@ const HEADINGS = [
 const STEPS = [
   'Run npm test\nError: connect ECONNREFUSED 127.0.0.1:5432',
   'TypeError: ink is not a function\n12 passed',
+  '$ yarn test\nyarn run v1.22.19\n$ jest\nError: connect ECONNREFUSED 127.0.0.1:6379',
   '$ docker info\nCannot connect to the Docker daemon',
 ];
 
@@ -124,6 +127,7 @@ const SPLIT_RULE = 'Rule ink should have exactly one target group serving traffi
 const UNKNOWN = 'Error: the press has no ink';
 const DETAILS = [
   CRASH,
+  YARN_CRASH,
   LOCAL,
   REDIRECT,
   UNKNOWN,
