@@ -88,18 +88,22 @@ export function findStatedCause(
   hasResponses = false,
 ): StatedCause | undefined {
   const marked = lines.filter(({ sources }) => sources.has('deployment'));
-  // An error of a tool did not stop a deployment that reached its tasks, or that AWS describes.
+  return (
+    findKnownCause(DEPLOYMENT_ERRORS, marked, 'DEPLOYMENT-FAILED') ??
+    (hasResponses ? undefined : findToolError(lines)) ??
+    findKnownCause(PLACEMENT_REFUSALS, lines, 'NO-ROOM')
+  );
+}
+
+/** An error of a tool did not stop a deployment that reached its tasks. */
+export function findToolError(lines: readonly RestoredLine[]): StatedCause | undefined {
   const hasTasks = lines.some(
     ({ text }) => TASK_MESSAGE.test(text) || /Circuit Breaker|stabilize/i.test(text),
   );
-  return (
-    findKnownCause(DEPLOYMENT_ERRORS, marked, 'DEPLOYMENT-FAILED') ??
-    findKnownCause(
-      TOOL_ERRORS.filter(({ code }) => code !== 'APP-NOT-SYNTHESIZED' || !lines.some(isAwsMessage)),
-      hasTasks || hasResponses ? [] : lines,
-      'DEPLOYMENT-FAILED',
-    ) ??
-    findKnownCause(PLACEMENT_REFUSALS, lines, 'NO-ROOM')
+  return findKnownCause(
+    TOOL_ERRORS.filter(({ code }) => code !== 'APP-NOT-SYNTHESIZED' || !lines.some(isAwsMessage)),
+    hasTasks ? [] : lines,
+    'DEPLOYMENT-FAILED',
   );
 }
 

@@ -8,6 +8,7 @@ import {
   findCompletion,
   findPrintedCause,
   findStatedCause,
+  findToolError,
   listOtherLines,
   quoteContext,
   selectOutput,
@@ -70,6 +71,8 @@ export function readPaste(input: string, isAlone: boolean): Paste {
   );
   const printedLines = selectOutput(parts, !isAlone);
   const cause = findStatedCause(parts, !isAlone);
+  // Beside a response, the error can be from another step of the job, so it is only quoted.
+  const toolError = isAlone ? undefined : findToolError(parts);
   const crash = cause ? undefined : findPrintedCause(printedLines);
   const context = quoteContext(listOtherLines(parts), crash ? printedLines : []);
   const error = (cause ?? crash)?.quote ?? context;
@@ -113,7 +116,7 @@ export function readPaste(input: string, isAlone: boolean): Paste {
       ...observe('record', [documents]),
       ...observe('cause', [cause]),
       ...observe('output', [earlier, ...printedLines.slice(-LOG_LINES_KEPT)]),
-      ...observe('context', [context]),
+      ...observe('context', [context ?? toolError?.quote]),
       // The responses say how the deployment ended.
       ...observe('completion', [isAlone ? findCompletion(parts) : undefined]),
     ],

@@ -203,3 +203,15 @@ test('each error of the ECS guide gets specific advice, or the command that find
     assert.doesNotMatch(answer, /Correct what the message names, and/, line);
   }
 });
+
+test('beside a response, the error of a tool is quoted and is not the cause', async (t) => {
+  const error = 'Cannot connect to the Docker daemon at unix:///var/run/docker.sock';
+  const toStacks = (StackStatus: string) => ({ Stacks: [{ StackName: 'press', StackStatus }] });
+  const taskDefinition = { family: 'ink', containerDefinitions: [{ name: 'ink' }] };
+  const stacks = ['UPDATE_COMPLETE', 'UPDATE_IN_PROGRESS'].map(toStacks);
+  for (const response of [...stacks, toStack(BREAKER), { taskDefinition }]) {
+    const result = await explainFiles(t, JSON.stringify(response), error);
+    assert.ok(JSON.stringify(result).includes(error));
+    assert.ok(result.diagnosis.every(({ title }) => !title.startsWith('Docker')));
+  }
+});
