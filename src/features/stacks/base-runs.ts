@@ -197,6 +197,8 @@ function finishBase(
       if (base === undefined) continue;
       base.isDeploying = false;
       delete world.continuation;
+      // The update would otherwise report the failures of the base as its own.
+      for (const stack of Object.values(world.engine.stacks)) delete stack.waivedFailures;
       applyDrift(world, scenario);
       for (const { faults, observation } of listRefutedFaults(world, scenario)) {
         base.disproved.push(...faults);

@@ -163,6 +163,44 @@ for (const [name, error] of Object.entries(ERRORS))
     }
   });
 
+for (const seed of listSeeds(SEEDS / 100))
+  test(`an old error of a nested stack does not return as a failed rollback, seed ${seed}`, (t) => {
+    const nest = (TemplateURL: string, Parameters = {}) => ({
+      Type: 'AWS::CloudFormation::Stack',
+      Properties: { TemplateURL, Parameters },
+    });
+    const users = pick(['Jobs', 'Mail', 'Reports'], seed, 1 + (seed % 2));
+    const Subnet = { 'Fn::GetAtt': 'Network.Outputs.SubnetId' };
+    const write = (...more: Edit[]) => ({
+      'network.json': JSON.stringify({
+        Resources: { Topic: { Type: 'AWS::SNS::Topic' } },
+        Outputs: { Subnet: { Value: 'a' } },
+      }),
+      'user.json': JSON.stringify({
+        Parameters: { Subnet: { Type: 'String' } },
+        Resources: { Topic: { Type: 'AWS::SNS::Topic', Properties: { TopicName: { Ref: 'No' } } } },
+        Outputs: { Arn: { Value: { Ref: 'Topic' } } },
+      }),
+      'web.json': writeService(
+        TABLES,
+        add('Resources', { Network: nest('network.json') }),
+        ...users.flatMap((id) => [
+          add('Resources', { [id]: nest('user.json', { Subnet }) }),
+          add('Outputs', { [id]: { Value: { 'Fn::GetAtt': `${id}.Outputs.Arn` } } }),
+        ]),
+        ...more,
+      ),
+    });
+    const directory = createRepository(t, write(), write());
+    const listNew = (edit: Edit) =>
+      overcastJson(GATE, writeFiles(directory, write(edit)))
+        .result.diagnosis.filter(({ introduced, severity }) => introduced && severity !== 'note')
+        .map(({ logicalId }) => logicalId);
+    assert.deepEqual(listNew(set('Users', { TableClass: 'STANDARD' })), []);
+    assert.deepEqual(listNew(set('Task', { Cpu: '300' })), ['Task']);
+    assert.deepEqual(listNew(remove('Orders')), ['Orders']);
+  });
+
 test('every report shows the reason, and a stale entry is only a note', (t) => {
   const write = (name: string) => ({
     'web.json': writeService(TABLES, set('Orders', { TableName: name })),
