@@ -155,6 +155,50 @@ test('a database starts during the build, and leaves nothing if the build fails'
   const { stderr, result } = await deploy();
   assert.deepEqual(stderr.match(/Preparing postgres|Built/g), ['Preparing postgres', 'Built']);
   assert.match(result.stacks[0]?.databases?.[0]?.localAddress, /^127/);
+
+  const server = list().find((name) => name.includes('-data-')) ?? '';
+  const query = (sql: string) =>
+    docker('exec', server, 'psql', '-Atc', sql, 'postgres', 'rdsadmin');
+  query('CREATE TABLE kept AS SELECT 7');
+  await cli.items('stop');
+  cli.write('app/start.sh', 'broken');
+  assert.match((await cli.run(DEPLOY)).stderr, /Preparing postgres/);
+  assert.deepEqual(list(), []);
+  cli.write('app/start.sh', serve(crypto.randomUUID()));
+  const resumed = (await deploy()).stderr;
+  assert.deepEqual(resumed.match(/Preparing postgres|Built/g), ['Preparing postgres', 'Built']);
+  assert.equal(query('SELECT * FROM kept'), '7\n');
+});
+
+test('a proxy starts during the build, keeps its URL, and is not disturbed by a later build', async (t) => {
+  const { cli, list, deploy } = await createProject(
+    t,
+    SAMPLE,
+    'RUN sleep 6 && grep httpd /start.sh',
+  );
+  const findProxy = () => list('ps').filter((name) => name.includes('-load-balancer-'));
+  const identify = () => docker('inspect', '-f', '{{.Id}}', ...findProxy());
+  const deployEdit = async (onBuilt = async () => {}) => {
+    const version = crypto.randomUUID();
+    cli.write('app/start.sh', serve(version));
+    const { waitFor, ended } = cli.begin(`${DEPLOY} --no-predict`);
+    await waitFor(/Built/);
+    const early = identify();
+    await onBuilt();
+    const url = findUrl((await ended).stderr);
+    assert.deepEqual([identify(), await read(url)], [early, version]);
+    return { url, version };
+  };
+  cli.write('app/start.sh', 'broken');
+  assert.equal((await cli.run(DEPLOY)).code, 1);
+  assert.deepEqual([list(), list('network ls')], [[], []]);
+  const { url, version } = await deployEdit();
+  await deployEdit(async () => assert.equal(await read(url), version));
+  await cli.items('stop');
+  assert.equal((await deployEdit()).url, url);
+  // A cached build starts nothing early.
+  await cli.run('delete web');
+  assert.equal(findUrl((await deploy()).stderr), url);
 });
 
 test('a large service fails after a few of its tasks, and a sound one starts them all', async (t) => {

@@ -27,7 +27,6 @@ import {
 import type { Registry, ResourceProvider } from '../../cloudformation/schemas/index.ts';
 import type { DynamicReference, NoEchoValues } from '../../input/language/index.ts';
 import type { RuntimeConnection, TaskHost } from '../../runtime/backends/backend.ts';
-import { isRealTime } from '../../runtime/backends/backends.ts';
 import { simulatedConnection } from '../../runtime/backends/simulation/connection.ts';
 import { type Controller, isDue } from '../../runtime/loop/loop.ts';
 import {
@@ -188,7 +187,9 @@ export function createEngineContext(world: World, config: ControllerConfig): Eng
     const createTimes = scenario?.world['create_times'];
     const ecs = createEcsContext(world, key, timing);
     const { reportsServiceReason } = PRESETS[timing];
-    const takesTime = !isRealTime(world); // See `decisions.md#resource-durations`.
+    // See `decisions.md#resource-durations`. A rehearsal has the `home` of its containers, and must
+    // create resources in the same order to generate the same IDs.
+    const takesTime = world.home === null;
     const waiting = { ...stabilizing, reportsServiceReason };
     const unmodeled = run
       ? createLocalFunctions(world, stack, run)

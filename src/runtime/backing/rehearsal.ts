@@ -26,6 +26,12 @@ interface Rehearsal {
   readonly stacks: readonly Stack[];
 }
 
+/** Includes nested stacks. */
+export function listRehearsedStackIds({ world, stacks }: Rehearsal): ReadonlySet<unknown> {
+  const all = stacks.flatMap((root) => listStackTree(world.engine, root));
+  return new Set(all.map(({ stackId }) => stackId));
+}
+
 /** Lists one task for each ECS service of the stacks. */
 export function listRehearsedTasks({
   world,

@@ -1,7 +1,7 @@
 // Starts the proxies, databases and emulator of a deployment while its images are built.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SECOND_MS, toEnvironmentKey } from '../../../base/common/index.ts';
+import { assertDefined, SECOND_MS, toEnvironmentKey } from '../../../base/common/index.ts';
 import { listActiveStacks } from '../../../cloudformation/engine/index.ts';
 import type { OperationRunner } from '../../../deploy/execution/run-operation.ts';
 import { getLiveStack } from '../../../deploy/outcomes/stack-outcome.ts';
@@ -29,7 +29,8 @@ export async function warmUp(
 ): Promise<void> {
   const { tx, request } = context;
   const session = tx.session('docker');
-  const saved = targets.map((target) => resolveSettings(context, target).containers?.images);
+  const settings = new Map(targets.map((one) => [one.stackName, resolveSettings(context, one)]));
+  const saved = [...settings.values()].map(({ containers }) => containers?.images);
   const images = Object.assign({}, request.images, ...saved);
   const connection = await runner.connect(session);
   connection.warmUp?.({ images });
@@ -52,6 +53,12 @@ export async function warmUp(
   const timing = request.timing ?? 'local';
   const { done } = await deployInFork(forked, forked.tx, targets, timing, plan.all);
   const stacks = done.flatMap((outcome) => getLiveStack(outcome) ?? []);
-  for (const { place } of stacks) ensureEnvironment(session.world, toEnvironmentKey(place));
-  if (done[0]) connection.warmUp?.({ images, rehearsal: { world: done[0].world, stacks } });
+  const world = done[0]?.world;
+  if (world === undefined) return;
+  for (const { place, stackId, stackName } of stacks) {
+    ensureEnvironment(session.world, toEnvironmentKey(place));
+    // A simulated stack has no options for containers.
+    world.settings[stackId] = assertDefined(settings.get(stackName), 'the stack is a target');
+  }
+  connection.warmUp?.({ images, rehearsal: { world, stacks } });
 }

@@ -4,6 +4,7 @@ import { assertDefined } from '../../../base/common/index.ts';
 import {
   BackingError,
   type ContainerTask,
+  type DataVolume,
   mergeTaskAdditions,
   type TaskAdditions,
   TRUST_VOLUME,
@@ -12,7 +13,7 @@ import type { World } from '../../world/index.ts';
 import { listAllStacks } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import type { WarmingService, WarmUp } from '../rehearsal.ts';
-import { listRehearsedTasks } from '../rehearsal.ts';
+import { listRehearsedStackIds, listRehearsedTasks } from '../rehearsal.ts';
 import { mergeAccounts } from './account.ts';
 import { describeAccess, describeUnavailable } from './additions.ts';
 import type { Credentials } from './engines.ts';
@@ -21,7 +22,7 @@ import { type DataReference, listDataReferences } from './references.ts';
 import { type DataServer, describeServer } from './servers.ts';
 import { listMissingSetup } from './setup.ts';
 import { listTrustFiles } from './start-server.ts';
-import { claimVolume, findOwner, findVolumeKey, toDataKey } from './volumes.ts';
+import { claimVolume, findOwner, findVolumeKey, listVolumes, toDataKey } from './volumes.ts';
 
 /** Runs a server for each database and cache that a task refers to. */
 export function createDatabaseService(context: BackingContext): WarmingService {
@@ -50,8 +51,7 @@ export function createDatabaseService(context: BackingContext): WarmingService {
         'Pass an external secret with --secrets-file. For a NoEcho parameter of another stack, pass the same value to a NoEcho parameter of this one.';
       return describeUnavailable(reference, `the password of ${volume.name} is unknown`, hint);
     }
-    // The files of a database can be read only by the major version that wrote them.
-    const official = isCache ? server.image : (volume.image ?? server.image);
+    const official = selectImage(reference.endpoint, server, volume);
     const image = task.owner.images[official] ?? official;
     volume.hosts = [...new Set([...(volume.hosts ?? []), reference.endpoint.host])];
     const names = listNames(ecs, server);
@@ -68,6 +68,24 @@ export function createDatabaseService(context: BackingContext): WarmingService {
       const hint = `Pull ${image}, or replace it with --image ${official}=<image>.`;
       return describeUnavailable(reference, error.message, error.hint ?? hint);
     }
+  };
+
+  /** Starts the server of a stopped stack as it was, because the build can still fail. */
+  const resumeEarly = async (
+    env: EnvironmentKey,
+    key: string,
+    volume: DataVolume,
+    images: WarmUp['images'],
+  ): Promise<void> => {
+    const ecs = mergeAccounts(context, env);
+    const endpoints = [...indexEndpoints(ecs).values()].flat();
+    const endpoint = endpoints.find(({ host }) => volume.hosts?.includes(host));
+    if (endpoint === undefined || volume.image === undefined) return;
+    const server = describeServer(ecs.account.other, endpoint.resource);
+    if (typeof server === 'string' || (await host.isRunning?.(key)) !== false) return;
+    const official = selectImage(endpoint, server, volume);
+    const [image, names] = [images[official] ?? official, listNames(ecs, server)];
+    await launch({ key, server: { ...server, image: official }, image, names }, volume.name);
   };
 
   /** The record of a new volume has no stack yet, so the volume is deleted unless a task claims it. */
@@ -105,7 +123,11 @@ export function createDatabaseService(context: BackingContext): WarmingService {
           (reference) => startEarly(later, env, reference, images),
         ),
       );
-      await Promise.all(starts);
+      const stackIds = listRehearsedStackIds(rehearsal);
+      const resumptions = listVolumes(context)
+        .filter(({ status, volume }) => status === 'in-stack' && stackIds.has(volume.stackId))
+        .map(({ env, key, volume }) => resumeEarly(env, key, volume, images));
+      await Promise.all([...starts, ...resumptions]);
     },
     async prepareTask(task, env, signal) {
       const ecs = mergeAccounts(context, env);
@@ -129,6 +151,15 @@ export function createDatabaseService(context: BackingContext): WarmingService {
         }),
       ),
   };
+}
+
+/** The files of a database can be read only by the major version that wrote them. */
+function selectImage(
+  endpoint: DataReference['endpoint'],
+  server: DataServer,
+  volume: DataVolume,
+): string {
+  return endpoint.kind === 'cache' ? server.image : (volume.image ?? server.image);
 }
 
 /** A value is undefined if it is unknown, such as a NoEcho parameter of an earlier command. */

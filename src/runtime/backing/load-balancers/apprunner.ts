@@ -39,6 +39,7 @@ export function planAppRunnerProxies({ world, home }: BackingContext): readonly 
         images,
         key: toBackingKey('app-runner', arn),
         env,
+        stackId: stack?.stackId,
         seed: `${home.folder} ${stack?.stackName ?? env} ${logicalId ?? name}`,
         hostnames,
         isPaused: isStackStopped(world, stack),

@@ -89,6 +89,7 @@ export function planServiceProxies(
           images,
           key: toBackingKey('service', arn),
           env,
+          stackId: stack.stackId,
           seed: `${home.folder} ${stack.stackName} ${logicalId}`,
           hostnames: [],
           healthy,

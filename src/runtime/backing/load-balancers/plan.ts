@@ -31,6 +31,7 @@ export interface ProxyPlan
   /** What the proxy stands for, if not a load balancer. */
   readonly noun?: string;
   readonly env: EnvironmentKey;
+  readonly stackId?: string | undefined;
   /** Identifies the load balancer even after its stack is created again. */
   readonly seed: string;
   /** The DNS name and the records that point to it, in lowercase. */
@@ -76,6 +77,7 @@ export function planProxies(context: BackingContext): readonly ProxyPlan[] {
           images,
           key: toBackingKey('load-balancer', `${env} ${routing.id}`),
           env,
+          stackId: owner.stack.stackId,
           seed: `${home.folder} ${owner.stack.stackName} ${owner.logicalId}`,
           hostnames: listHostnames(store, routing.dnsName),
           listeners,

@@ -3,7 +3,6 @@ import { assertDefined, type EnvironmentKey, SECOND_MS } from '../../../base/com
 import {
   type BackingContainer,
   BackingError,
-  type BackingService,
   type ContainerTask,
   createHaproxyRunner,
   HAPROXY_IMAGE,
@@ -16,12 +15,13 @@ import {
 import { createEcsContext, getAccount } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import { createEntryProxy, saveConfiguredUrls } from '../public-urls/entry-proxy.ts';
+import { listRehearsedStackIds, type WarmingService } from '../rehearsal.ts';
 import { isAppRunnerInstance, listConnections } from '../workloads.ts';
 import { planAppRunnerProxies, REQUEST_TIMEOUT_SECONDS } from './apprunner.ts';
 import { planServiceProxies } from './direct-services.ts';
 import { waitForConnections } from './draining.ts';
+import { createEarlyProxies, type EarlyProxies } from './early-proxies.ts';
 import { buildProxyConfig } from './haproxy-config.ts';
-import { chooseHostPort } from './host-ports.ts';
 import { findInterface, type ProxyPlan, planProxies } from './plan.ts';
 
 interface Proxy {
@@ -32,6 +32,7 @@ interface Proxy {
 
 interface ProxyContext extends BackingContext {
   readonly runner: HaproxyRunner;
+  readonly early: EarlyProxies;
   /** By key. */
   readonly proxies: Map<string, Proxy>;
   readonly takenPorts: Set<number>;
@@ -48,17 +49,31 @@ const NO_TLS = {
 };
 
 /** Runs one HAProxy container for each load balancer and App Runner service. */
-export function createLoadBalancerService(base: BackingContext): BackingService {
+export function createLoadBalancerService(base: BackingContext): WarmingService {
   const saved = Object.values(base.world.docker).flatMap((state) => state.loadBalancers ?? []);
+  const runner = createHaproxyRunner(base.host);
+  const takenPorts = new Set(
+    saved.flatMap(({ listeners }) => listeners.map((one) => one.hostPort)),
+  );
   const context: ProxyContext = {
     ...base,
-    runner: createHaproxyRunner(base.host),
+    runner,
+    early: createEarlyProxies(base, runner, takenPorts),
     proxies: new Map(),
-    takenPorts: new Set(saved.flatMap(({ listeners }) => listeners.map((one) => one.hostPort))),
+    takenPorts,
     addresses: new Map(),
   };
   const entry = createEntryProxy(context);
   return {
+    async warmUp({ rehearsal }) {
+      if (rehearsal === undefined) return;
+      const stackIds = listRehearsedStackIds(rehearsal);
+      const plans = planAll({ ...base, world: { ...rehearsal.world, docker: base.world.docker } });
+      const wanted = plans.filter(
+        ({ key, stackId }) => stackIds.has(stackId) && !context.proxies.has(key),
+      );
+      await Promise.all(wanted.map(context.early.start));
+    },
     prepareTask(task, env) {
       saveConfiguredUrls(context.world, task, env);
       return prepareClient(context, task, env);
@@ -116,9 +131,7 @@ async function applyPlan(context: ProxyContext, plan: ProxyPlan): Proxy['outcome
   const listeners = await Promise.all(
     plan.listeners.map(async (listener) => ({
       ...listener,
-      hostPort:
-        saved?.listeners.find(({ port }) => port === listener.port)?.hostPort ??
-        (await chooseHostPort(`${plan.seed} ${listener.port}`, address, context.takenPorts)),
+      hostPort: await context.early.claimPort(plan, listener.port),
     })),
   );
   const resources = [id, ...listeners.flatMap(({ rules }) => rules.map((rule) => rule.id))];

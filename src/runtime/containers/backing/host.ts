@@ -151,6 +151,10 @@ export interface BackingHost {
   ensureVolume(key: string, images?: { readonly [from: string]: string }): Promise<string>;
   /** A cluster does not tell. */
   hasVolume?(key: string): Promise<boolean>;
+  /** A cluster does not tell. */
+  isRunning?(key: string): Promise<boolean>;
+  /** Removes a container that was started early and holds no data. */
+  removeContainer?(key: string): Promise<void>;
   /** Returns the reference to a volume that shows a directory of an existing volume. */
   ensureDirectory(directory: VolumeDirectory): Promise<string>;
   ensureContainer(spec: BackingContainerSpec): Promise<BackingContainer>;

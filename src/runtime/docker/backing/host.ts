@@ -68,6 +68,13 @@ export function createBackingHost(context: HostContext, closing: AbortSignal): B
       (await listBackingObjects(daemon, home.id)).some(
         ({ type, labels }) => type === 'volume' && labels[LABEL.backing] === key,
       ),
+    isRunning: (key) =>
+      serialize(
+        key,
+        async () => (await inspectContainer(daemon, toBackingName(home, key)))?.isRunning === true,
+      ),
+    removeContainer: (key) =>
+      serialize(key, () => removeContainer(daemon, toBackingName(home, key), closing)),
     ensureDirectory: (directory) =>
       serialize(directory.parent, () => createDirectoryVolume(context, directory, closing)),
     ensureContainer: (spec) => serialize(spec.key, () => startContainer(context, host, spec)),
