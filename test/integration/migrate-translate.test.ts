@@ -65,6 +65,10 @@ describe('migrate translate', () => {
     assert.equal(code, 1, stdout);
     assert.match(stdout, /TASK-CANNOT-REACH.*assign_public_ip: true/s);
 
+    write('decisions.yml', { ...answers, subnets: null, vpc_id: 'vpc-0123456789abcdef0' });
+    assert.match(translate().stdout, /TASK-CANNOT-REACH/);
+    assert.match(read('out/template.yml'), /VpcId: vpc-0123456789abcdef0/);
+
     write('decisions.yml', { ...answers, assign_public_ip: true });
     assert.equal(translate().code, 0);
     for (const kept of [/AssignPublicIp: ENABLED/, /AccountId\}:policy\/fence/, /Value: sales/])
@@ -73,11 +77,64 @@ describe('migrate translate', () => {
 
     const counts = [false, true].map((value) => {
       const line = `deploy template.yml --runtime simulation --invent --capabilities CAPABILITY_IAM --output json --parameter-overrides StartTasks=${value}`;
-      return JSON.parse(overcast(line.split(' '), path('out')).stdout).stacks[0].services[0]
-        .desiredCount;
+      assert.equal(overcast(line.split(' '), path('out')).code, 0);
+      // The result has the service as it completed, which is before the scalable target changes it.
+      return overcast(['tasks', 'template'], path('out')).stdout.split('RUNNING').length - 1;
     });
     assert.deepEqual(counts, [0, 2]);
     assert.match(read('out/template.yml'), /DesiredCount:[^0]*AWS::NoValue/);
+  });
+
+  it('passes in the routed VPC of its source, also with the IDs of the account', (t) => {
+    const routes = `
+  Outer: { Type: AWS::EC2::Subnet, Properties: { VpcId: !Ref Vpc, CidrBlock: 10.2.2.0/24 } }
+  Gateway: { Type: AWS::EC2::InternetGateway }
+  Attachment: { Type: AWS::EC2::VPCGatewayAttachment, Properties: { VpcId: !Ref Vpc, InternetGatewayId: !Ref Gateway } }
+  Ip: { Type: AWS::EC2::EIP }
+  Nat: { Type: AWS::EC2::NatGateway, DependsOn: Attachment, Properties: { SubnetId: !Ref Outer, AllocationId: !GetAtt Ip.AllocationId } }`;
+    const tables = Object.entries({
+      Inner: 'NatGatewayId: !Ref Nat',
+      Outer: 'GatewayId: !Ref Gateway',
+    }).map(
+      ([id, target]) => `
+  ${id}Table: { Type: AWS::EC2::RouteTable, Properties: { VpcId: !Ref Vpc } }
+  ${id}Link: { Type: AWS::EC2::SubnetRouteTableAssociation, Properties: { SubnetId: !Ref ${id}, RouteTableId: !Ref ${id}Table } }
+  ${id}Route: { Type: AWS::EC2::Route, DependsOn: Attachment, Properties: { RouteTableId: !Ref ${id}Table, DestinationCidrBlock: 0.0.0.0/0, ${target} } }`,
+    );
+    const { translate } = createProject(t, {
+      source: ISOLATED + routes + tables.join(''),
+      'decisions.yml': {
+        ...ANSWERS,
+        env_sg: 'omit',
+        subnets: null,
+        vpc_id: 'vpc-0123456789abcdef0',
+        alb_subnets: ['subnet-0123456789abcdef0', 'subnet-0123456789abcdef1'],
+      },
+    });
+    const { code, stdout } = translate();
+    assert.equal(code, 0, stdout);
+    assert.doesNotMatch(stdout, /not checked|warning/);
+  });
+
+  it('takes tags and a boundary from the output of the AWS CLI, or asks for it', (t) => {
+    const tags = { team: 'sales', 'aws:cloudformation:stack-name': 'old', owner: 'R&D' };
+    const PermissionsBoundary = {
+      PermissionsBoundaryType: 'Policy',
+      PermissionsBoundaryArn: 'arn:aws:iam::111122223333:policy/fence',
+    };
+    const { translate, read } = createProject(t, {
+      source: describeService(),
+      'decisions.yml': ANSWERS,
+      tags: { Tags: Object.entries(tags).map(([Key, Value]) => ({ Key, Value })) },
+      role: { Role: { RoleName: 'access', PermissionsBoundary, Tags: [] } },
+    });
+    translate();
+    assert.match(read('out/REPORT.md'), /list-tags-for-resource.*get-role/s);
+    assert.equal(translate('tags', 'role').code, 0);
+    assert.match(read('out/template.yml'), /policy\/fence.*Value: sales/s);
+    assert.doesNotMatch(read('out/template.yml'), /stack-name|R&D/);
+    assert.match(read('out/REPORT.md'), /The tag owner is not carried over/);
+    assert.doesNotMatch(read('out/REPORT.md'), /were not read/);
   });
 
   it('translates source code with a named image, unless its settings are in the repository', (t) => {

@@ -126,7 +126,13 @@ export function createAccountResponses() {
     'ec2:DescribeVpcs': { Vpcs: [{}] },
     'ec2:DescribeSecurityGroups': { SecurityGroups: [{ GroupId: 'sg-01' }] },
     'ecr:BatchGetImage': { images: [{ imageManifest: '{"layers":[]}' }] },
-    'iam:GetRole': { Role: { Arn: ROLE_ARN, AssumeRolePolicyDocument: encodeURIComponent(trust) } },
+    'iam:GetRole': {
+      Role: {
+        Arn: ROLE_ARN,
+        AssumeRolePolicyDocument: encodeURIComponent(trust),
+        PermissionsBoundary: { PermissionsBoundaryArn: 'arn:aws:iam::aws:policy/PowerUserAccess' },
+      },
+    },
     'iam:ListRolePolicies': { PolicyNames: ['inline'] },
     'iam:GetRolePolicy': { PolicyDocument: encodeURIComponent('{"Id":"inline"}') },
     'iam:ListAttachedRolePolicies': { AttachedPolicies: [{ PolicyArn: 'arn' }] },

@@ -181,7 +181,7 @@ function createService(image: string, alias: string | undefined, name = 'api'): 
   const { SourceConfiguration, NetworkConfiguration } = Service.Properties;
   template.Parameters.ContainerImage.Default = image;
   delete template.Resources.AppRunnerVpcIngressConnection;
-  Service.Properties.Tags = toTags({ ...TAGS, 'copilot-service': name });
+  Service.Properties.Tags = toTags({ ...TAGS, 'copilot-service': name, 'cost center': 'sales' });
   delete NetworkConfiguration.IngressConfiguration;
   EnvControllerAction.Properties.Parameters = ['NATWorkloads'];
   SourceConfiguration.ImageRepository.ImageConfiguration.RuntimeEnvironmentVariables.push(

@@ -15,6 +15,7 @@ function listVariants(): { readonly [name: string]: Migration } {
     'dedicated-without-domain': {
       ...base,
       containerDefinition: { ...base.containerDefinition, command: [HOSTILE_VALUE] },
+      boundary: 'arn:aws:iam::111122223333:policy/fence',
       ingressSources: ['0.0.0.0/0', '::/0'],
       service: {
         ...service,

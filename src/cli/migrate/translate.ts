@@ -20,7 +20,10 @@ export const translateCommand: MigrateSubcommand = {
     addLiveOptions(
       command
         .argument('<source>', 'Inventory, template, cloud assembly, or output of describe-service')
-        .argument('[related...]', 'Describe output for its connector, scaling, domains and web ACL')
+        .argument(
+          '[related...]',
+          'Its connector, scaling, domains, web ACL, tags and role, from the AWS CLI',
+        )
         .option('--decisions <file>', 'Values that the service does not determine', 'decisions.yml')
         .requiredOption('--out <dir>', 'Directory for the template and the report')
         .addOption(

@@ -139,5 +139,7 @@ export {
   UNVERIFIED,
 } from './translate/report-text.ts';
 export type { Source } from './translate/source.ts';
+export { getBoundary } from './translate/source.ts';
+export { listCarriedTags } from './translate/tags.ts';
 export { getInstanceSize } from './translate/task-size.ts';
 export { type Translation, translateService } from './translate/translate.ts';

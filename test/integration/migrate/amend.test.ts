@@ -98,6 +98,35 @@ describe('amendments', () => {
   });
   after(() => probes.close());
 
+  for (const [last, hasTags, hasBoundary] of [
+    ['', true, true],
+    ['cert-requested', false, true],
+    ['created', false, false],
+  ] as const)
+    test(`new tags and a boundary change no resource that exists after ${last || 'no step'}`, async (t) => {
+      const { world, generate, follow, editInventory } = await open(t, last);
+      editInventory((inventory) => {
+        const { tags, Service } = inventory.services[0];
+        Object.assign(tags[Service.ServiceArn ?? ''] ?? {}, { 'cost center': 'sales' });
+        Object.assign(inventory.rebuild?.instanceRole ?? {}, { boundary: 'arn:fence' });
+        return inventory;
+      });
+      const { blockers, summary } = await generate({});
+      assert.deepEqual([blockers, /has other tags/.test(summary.join())], [[], !hasTags]);
+      await follow('next', 'hand-over');
+      const read = (file: string) => readFileSync(join(world.out, 'infra-rebuild', file), 'utf8');
+      assert.deepEqual(
+        [
+          /default_tags.*"cost center" = "sales"/s.test(read('provider.tf')),
+          /propagate_tags += "SERVICE"/.test(read('service.tf')),
+          /permissions_boundary += "arn:fence"/.test(read('task.tf')),
+        ],
+        [hasTags, hasTags, hasBoundary],
+      );
+      assert.doesNotMatch(read('provider.tf'), /copilot/);
+      assert.match(read('service.tf'), /ignore_changes = \[\s*desired_count/);
+    });
+
   const POINTS = [
     '',
     'prepare',

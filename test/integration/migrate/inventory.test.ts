@@ -221,6 +221,7 @@ test('a rebuild reads the role and the keys, and asks only the open questions', 
   assert.deepEqual([facts?.image, stacks], [IMAGE, []]);
   report();
   assert.match(readFile('REPORT.md'), /remain: shop-infrastructure-roles/);
+  assert.match(readFile('REPORT.md'), /gets the permissions boundary .*PowerUserAccess/);
   assert.match(readFile('decisions.template.yml'), /# safe_path:/);
   assert.doesNotMatch(readFile('decisions.template.yml'), /secrets_kms_keys|log_retention_days/);
   await rebuild(responses('alias/mine'));

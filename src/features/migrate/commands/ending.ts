@@ -204,6 +204,11 @@ export function describeEnding(
       next
         ? `Next: ${next.id} (${next.title}). ${next.text} Run:\n${command}`
         : `Keep ${adoptedRoot} and ${join(directory, PATHS.rebuild)}, because ECS uses the resources of both. To rebuild another service, start at "Verify the handoff" in the runbook of the adoption.`,
+      ...(next
+        ? []
+        : [
+            `To let ECS roll back a failed deployment, set rollback = true in ${join(directory, PATHS.rebuild, 'service.tf')}, and apply it.`,
+          ]),
     ],
     details: {
       mode: 'rebuild',

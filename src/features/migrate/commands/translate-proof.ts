@@ -27,7 +27,7 @@ const MISSING_ROUTE: Blocker = {
 /** Creates the stack in memory with zero tasks, and then updates it to the minimum size. */
 export async function proveTemplate(
   model: TranslatedService,
-  template: { readonly file: string; readonly text: string },
+  template: { readonly file: string; format(model: TranslatedService): string },
   given: ProofOptions,
   source: StackTarget | undefined,
 ): Promise<{
@@ -38,6 +38,7 @@ export async function proveTemplate(
   const workspace = createWorkspace();
   const options = { ...findEnvironment(model), ...given };
   const { values, place, remarks } = await deployNetwork(workspace, model, source, options);
+  const templateBody = template.format(values ? withVpcParameter(model) : model);
   const steps: ProofStep[] = [];
   let earlier: readonly FindingResult[] = [];
   for (const desiredTasks of [0, model.scaling.minSize]) {
@@ -46,7 +47,7 @@ export async function proveTemplate(
       ...place,
       ...SIMULATION,
       target: template.file,
-      templateBody: template.text,
+      templateBody,
       stackName: 'translation',
       parameterOverrides: { ...values, [START_PARAMETER]: String(desiredTasks > 0) },
     });
@@ -65,6 +66,15 @@ export async function proveTemplate(
   return { proof: steps, remarks, unrouted: lacksRoute ? [MISSING_ROUTE] : [] };
 }
 
+const VPC = { name: 'VpcId', kind: 'vpc', description: 'The VPC of the connector' } as const;
+
+/** A decided `vpc_id` is the deployed ID of the connector's VPC, which has another in the simulation. */
+function withVpcParameter(model: TranslatedService): TranslatedService {
+  const { network, inputs } = model;
+  if (typeof network.vpc !== 'string') return model;
+  return { ...model, network: { ...network, vpc: VPC }, inputs: [...inputs, VPC] };
+}
+
 interface SourceNetwork {
   /** The parameters that place the tasks in it. */
   readonly values?: Record<string, string>;
@@ -75,7 +85,7 @@ interface SourceNetwork {
 /** Deploys the source stack if it has the subnets of the tasks. */
 async function deployNetwork(
   workspace: ReturnType<typeof createWorkspace>,
-  { inputs, network: { subnets, vpc } }: TranslatedService,
+  { inputs, network: { subnets } }: TranslatedService,
   source: StackTarget | undefined,
   options: ProofOptions,
 ): Promise<SourceNetwork> {
@@ -87,7 +97,6 @@ async function deployNetwork(
     remarks: [`The routes of the connector's subnets were not checked, because ${reason}.`],
   });
   if (typeof vpcId !== 'string') return assume('they are outside the source template');
-  if (typeof vpc === 'string') return assume('vpc_id names a VPC of the account');
   const place = {
     region: options.region ?? source.place.region,
     account: options.account ?? source.place.accountId,
@@ -102,14 +111,14 @@ async function deployNetwork(
   });
   if (result.verdict !== 'stable') return assume('the source stack does not deploy alone');
   const { resources = [] } = result.stacks[0] ?? {};
-  const entries = [{ ...vpc, origins: [vpcId] }, ...inputs]
+  const entries = [{ ...VPC, origins: [vpcId] }, ...inputs]
     .filter(({ kind }) => ['vpc', 'subnets', 'security-group'].includes(kind))
     .flatMap(({ name, origins = [] }) => {
       const ids = origins.map((id) => resources.find((one) => one.logicalId === id)?.physicalId);
       return ids.length > 0 && ids.every(Boolean) ? [[name, ids.join()]] : [];
     });
   const values = Object.fromEntries(entries);
-  const isPlaced = vpc.name in values && subnets.name in values;
+  const isPlaced = VPC.name in values && subnets.name in values;
   return isPlaced
     ? { values, place, remarks: [] }
     : assume('the source has only a part of the VPC');

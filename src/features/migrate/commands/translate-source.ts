@@ -58,7 +58,8 @@ export function readSource(request: SourceRequest): Source & { readonly target?:
   const related = request.related.map(readResponse);
   const first = isFolder(request.target) ? undefined : readResponse(request.target);
   if (first && 'Service' in first.body) return readResponses(first, related);
-  if (String(first?.body['kind']).endsWith('inventory')) return readInventorySource(request);
+  if (String(first?.body['kind']).endsWith('inventory'))
+    return readInventorySource(request.target, related);
   const scenario = readScenario(request.scenario);
   const { stackName: name, ...options } = { ...DEFAULTS.validate, ...request };
   const selection = name === undefined ? {} : first ? { stackName: name } : { stacks: [name] };
@@ -116,14 +117,16 @@ export function readSource(request: SourceRequest): Source & { readonly target?:
   return { ...source, target, blockers: [...source.blockers, ...blockers] };
 }
 
-function readInventorySource({ target, related }: SourceRequest): Source {
-  if (related.length > 0) {
+/** Only the inventory of a rebuild has a role. */
+function readInventorySource(target: string, related: readonly Response[]): Source {
+  const needless = related.flatMap(({ file, body }) => ('Role' in body ? [] : file));
+  if (needless.length > 0) {
     throw new UserError('InvalidOption', `${target} is an inventory, which needs no other files`, {
-      hint: `Omit ${related.join(', ')}.`,
+      hint: `Omit ${needless.join(', ')}.`,
     });
   }
   const inventory = readDocument(target, 'inventory');
-  const source = toSource(inventory);
+  const source = toSource(inventory, related);
   return { ...source, blockers: [...checkAge(inventory, Date.now()), ...source.blockers] };
 }
 

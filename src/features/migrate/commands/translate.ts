@@ -11,6 +11,8 @@ import {
   formatCloudFormation,
   formatDecisionsTemplate,
   formatReport,
+  getBoundary,
+  listCarriedTags,
   type MigrationReport,
   MOVED_TAG,
   needsDigest,
@@ -60,9 +62,10 @@ export async function translate(
   );
   const isUndecided = needsDigest(source) && !pin.digest && request.format === 'fargate';
   const { model, missingDecisions, unusedDecisions, notes } = translation;
+  const carried = { tags: listCarriedTags(source), boundary: getBoundary(source) };
   const template = model && {
     file: join(out, TEMPLATE),
-    text: formatCloudFormation(model, source.stack),
+    text: formatCloudFormation(model, carried),
   };
   let proof: readonly ProofStep[] = [];
   let remarks: readonly string[] = [];
@@ -74,10 +77,12 @@ export async function translate(
       ...(account && { account }),
       ...(scenario && { scenario }),
     };
-    const waiting = formatCloudFormation(model, { ...source.stack, waitsForTasks: true });
     ({ proof, remarks, unrouted } = await proveTemplate(
       model,
-      { ...template, text: waiting },
+      {
+        file: template.file,
+        format: (placed) => formatCloudFormation(placed, { ...carried, waitsForTasks: true }),
+      },
       options,
       source.target,
     ));

@@ -119,6 +119,8 @@ export interface RebuildFacts {
   readonly instanceRole?: {
     readonly arn: string;
     readonly trustPolicy: JsonObject;
+    /** The ARN of its permissions boundary. */
+    readonly boundary?: string;
     /** The inline and attached policy documents. */
     readonly policies: readonly JsonObject[];
   };

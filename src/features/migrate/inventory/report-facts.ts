@@ -47,13 +47,13 @@ export function* describeService(service: AppRunnerService): Generator<string> {
   yield `The log groups under /aws/apprunner/${at('ServiceName')}/${at('ServiceId')} belong to no stack, and remain.`;
 }
 
-/** Searches the environment variables of the other services and of the task definitions. */
+/** Searches the environment variables of the services and of the task definitions. */
 export function* describeUrlUsers({ services, stacks, rebuild }: Inventory): Generator<string> {
-  const [{ Service }, ...others] = services;
+  const [{ Service }] = services;
   const { ServiceUrl: url } = Service;
   if (url === undefined) return;
   const variables = [
-    ...others.flatMap(({ Service: { ServiceName: owner, SourceConfiguration } }) => {
+    ...services.flatMap(({ Service: { ServiceName: owner, SourceConfiguration } }) => {
       const image = SourceConfiguration?.ImageRepository?.ImageConfiguration;
       const entries = Object.entries(image?.RuntimeEnvironmentVariables ?? {});
       return entries.map(([Name, Value]) => ({ Name, Value, owner }));
@@ -121,6 +121,8 @@ export function* describeRebuild(facts: RebuildFacts): Generator<string> {
   if (image) yield `ECS runs ${image}.`;
   yield `min_size: ECS gets traffic only if its minimum size covers its share of the load. ${describeLoad(facts.peakInstances)}`;
   yield `alarm_5xx_threshold: ${describeErrorRate(facts.errorRate)}`;
+  if (instanceRole?.boundary)
+    yield `The new execution role gets the permissions boundary of the instance role, ${instanceRole.boundary}.`;
   if (keptStacks.length > 0) yield `These stacks of the application remain: ${join(keptStacks)}.`;
   const topics = (instanceRole?.policies ?? [])
     .flatMap((policy) => filterObjects([...collectAtPath(policy, 'Statement')]))

@@ -25,6 +25,13 @@ const ADOPTION_NOTES = [
   'That the import of the health check settings shows no difference, and that the plan stays empty after start-deployment, is unconfirmed on AWS.',
 ];
 
+const CUTOVER_NOTES = [
+  'The runbook creates ECS beside App Runner, starts its tasks, and then moves the traffic. "migrate status" prints the next step and the way back.',
+  'The tasks, logs, alarms, public IPv4 addresses and a dedicated load balancer cost money, even without requests. So does App Runner, until you delete it.',
+  'Delete the App Runner service only when it gets no more requests. That ends the way back.',
+  'Automatic rollback of ECS deployments is off, so that only the runbook changes the revision. Turn it on when the migration is complete.',
+];
+
 /** Returns one sentence about what the inventory permits. */
 export function describeOutcome(inventory: AnyInventory): string {
   const { copilot, rebuild } = inventory;
@@ -105,6 +112,7 @@ function describeMove(inventory: Inventory): readonly Section[] {
     ['Shared security groups', rebuild ? [...describeGroups(inventory, rebuild)] : []],
     ['Rebuild', rebuild ? [...describeRebuild(rebuild)] : []],
     ['What changes', [...listNotes(source, getKnownAnswers(inventory))]],
+    ['Cutover and the way back', rebuild ? CUTOVER_NOTES : []],
   ];
 }
 

@@ -8,8 +8,12 @@ import type { AppRunnerService, Inventory } from './model.ts';
 const SPAN = { file: 'inventory', line: 1, column: 1, lineText: '' };
 
 /** Returns the requested service in the form that the translation takes. Failed reads block it. */
-export function toSource({ services: [service], stacks, rebuild, gaps }: Inventory): Source {
-  const source = toServiceSource(service);
+export function toSource(
+  { services: [service], stacks, rebuild, gaps }: Inventory,
+  given: readonly Response[] = [],
+): Source {
+  const source = toServiceSource(service, given);
+  const role = rebuild?.instanceRole;
   const adopted = rebuild && listHandoffServices(rebuild.handoff);
   const serviceSecurityGroup =
     adopted?.find(({ arn }) => arn === service.Service.ServiceArn)?.securityGroup ??
@@ -19,6 +23,15 @@ export function toSource({ services: [service], stacks, rebuild, gaps }: Invento
   return {
     ...source,
     ...(serviceSecurityGroup && { serviceSecurityGroup }),
+    Tags: Object.entries(service.tags[service.Service.ServiceArn ?? ''] ?? {}).map(
+      ([Key, Value]) => ({ Key, Value }),
+    ),
+    ...(role &&
+      !source.Role && {
+        Role: role.boundary
+          ? { PermissionsBoundary: { PermissionsBoundaryArn: role.boundary } }
+          : {},
+      }),
     known: getServiceAnswers(service),
     blockers: [...source.blockers, ...gaps.map(toGapBlocker)],
   };
@@ -33,7 +46,10 @@ export function getServiceAnswers({ logRetentionDays }: AppRunnerService) {
 }
 
 /** Its blockers are the fields that this version does not know. */
-export function toServiceSource(service: AppRunnerService): Source {
+export function toServiceSource(
+  service: AppRunnerService,
+  given: readonly Response[] = [],
+): Source {
   const { Service, VpcConnector, AutoScalingConfiguration, WebACL, domains } = service;
   const CustomDomains = domains.map((domain) => ({
     DomainName: domain.name,
@@ -47,7 +63,9 @@ export function toServiceSource(service: AppRunnerService): Source {
   const related = Object.entries({ VpcConnector, AutoScalingConfiguration, WebACL, CustomDomains });
   const source = readResponses(
     toResponse('Service', Service),
-    related.flatMap(([name, value]) => (value === undefined ? [] : toResponse(name, value))),
+    related
+      .flatMap(([name, value]) => (value === undefined ? [] : toResponse(name, value)))
+      .concat(given),
   );
   const hint = 'Upgrade overcast-cfn, or migrate this service manually.';
   return { ...source, blockers: source.blockers.map((blocker) => ({ ...blocker, hint })) };

@@ -117,6 +117,10 @@ export interface Migration extends Location {
   readonly service: Literal<TranslatedService> & { readonly cluster: string };
   /** The only container of the `off` revision, as RegisterTaskDefinition takes it. */
   readonly containerDefinition: JsonObject;
+  /** For every resource of the rebuild root. They are fixed once the rebuild has begun. */
+  readonly tags?: { readonly [key: string]: string };
+  /** The ARN of the execution role's permissions boundary. */
+  readonly boundary?: string;
   /** The names of the new resources, by which the verification finds them. */
   readonly names: {
     readonly service: string;

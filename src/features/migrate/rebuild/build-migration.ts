@@ -5,6 +5,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  mapPairs,
 } from '../../../base/common/index.ts';
 import { getScope } from '../adopt/services.ts';
 import { predictValidation } from '../dns/validation.ts';
@@ -13,7 +14,8 @@ import { toSource } from '../inventory/source.ts';
 import type { Migration } from '../manifest/model.ts';
 import type { Blocker } from '../report.ts';
 import { findUnanswered } from '../translate/decisions.ts';
-import { getImageConfiguration, type Source } from '../translate/source.ts';
+import { getBoundary, getImageConfiguration, type Source } from '../translate/source.ts';
+import { listCarriedTags } from '../translate/tags.ts';
 import { declareContainer } from '../translate/task.ts';
 import { translateService } from '../translate/translate.ts';
 import {
@@ -111,8 +113,11 @@ export function buildMigration(inventory: Inventory, decisions: RebuildDecisions
   const { root: adoptedRoot, lineage } = facts.handoff;
   const scope = getScope(facts.handoff, arn);
   const adoptedValidationNames = target ? listAdoptedValidationNames(facts.handoff, target) : [];
+  const [tags, boundary] = [listCarriedTags(source), getBoundary(source)];
   const migration: Migration = {
     ...base,
+    ...(tags.length > 0 && { tags: mapPairs(tags, 'Key', 'Value') }),
+    ...(boundary && { boundary }),
     generatedAt: inventory.capturedAt,
     adoptedRoot,
     ...(lineage && { lineage }),

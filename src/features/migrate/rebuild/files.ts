@@ -50,7 +50,7 @@ export function formatRebuildFiles(
     return labeled(['backend', 'local'], { path: `${directory}terraform.tfstate` });
   };
   const roots = [PATHS.rebuild, PATHS.rollback].flatMap((root) => [
-    [`${root}/provider.tf`, formatHcl(createProviderBlocks(migration))],
+    [`${root}/provider.tf`, formatHcl(createProviderBlocks(migration, migration.tags))],
     [`${root}/backend.tf`, formatHcl([block('terraform', {}, toBackend(root))], BACKEND_COMMENT)],
   ]);
   const patches = { ...listPatches(migration, staged), ...listAmendmentPatches(migration) };

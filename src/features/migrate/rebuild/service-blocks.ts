@@ -18,7 +18,7 @@ const GROUP_SUFFIX = reference(ADDRESSES.targetGroup, 'arn_suffix');
 
 /** @param revision the ARN of the task definition, if it is not that of the `off` resource */
 export function createEcsService(
-  { names, service, shared, containerDefinition }: Migration,
+  { names, service, shared, containerDefinition, tags }: Migration,
   { revision, isHandedOver }: { readonly revision?: string; readonly isHandedOver?: boolean } = {},
 ): Block {
   const { network } = service;
@@ -35,6 +35,7 @@ export function createEcsService(
       launch_type: 'FARGATE',
       task_definition: revision ?? reference(ADDRESSES.offRevision, 'arn'),
       desired_count: 0,
+      propagate_tags: tags && 'SERVICE',
       health_check_grace_period_seconds: service.healthCheck.gracePeriodSeconds,
       depends_on: prerequisites.map((name) => reference(ADDRESSES[name])),
     },

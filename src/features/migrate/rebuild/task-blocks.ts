@@ -49,6 +49,7 @@ export function createTaskBlocks(migration: Migration): readonly Block[] {
     }),
     resource(ADDRESSES.executionRole, {
       name: names.executionRole,
+      permissions_boundary: migration.boundary,
       assume_role_policy: new Encoded({ Version: '2012-10-17', Statement: [TASK_TRUST] }),
     }),
     resource(ADDRESSES.executionPolicy, {

@@ -145,7 +145,7 @@ export function listSteps(migration: Migration): readonly Step[] {
     {
       id: 'rebuild',
       title: 'Create the ECS service with zero tasks',
-      text: 'Nothing runs yet. That Application Auto Scaling accepts a maximum capacity of 0 is UNCONFIRMED. If the apply fails halfway, the check rejects a plan for the rest, so roll back and start again.',
+      text: 'Nothing runs yet, but the alarms and a dedicated load balancer cost money from now on. That Application Auto Scaling accepts a maximum capacity of 0 is UNCONFIRMED. If the apply fails halfway, the check rejects a plan for the rest, so roll back and start again.',
       actions: [apply('rebuild')],
     },
     {

@@ -33,10 +33,16 @@ export function describeCutover(source: Source, model: TranslatedService): reado
   ];
 }
 
-function* describeOldStack({ stack }: Source, { inputs }: TranslatedService): Generator<string> {
+function* describeOldStack(
+  { stack, Tags, Role }: Source,
+  { inputs }: TranslatedService,
+): Generator<string> {
   if (stack === undefined) {
     yield 'Without its template, the old stack was not checked. Keep the instance role, network, image and secrets when you delete it.';
-    yield "Tags and permissions boundaries were not read, and are not carried over. Add the service's tags to the new stack, and any boundary to ExecutionRole.";
+    if (!Tags)
+      yield 'Tags were not read. To carry them over, also pass the output of "aws apprunner list-tags-for-resource".';
+    if (!Role)
+      yield 'Permissions boundaries were not read. To give one to ExecutionRole, also pass the output of "aws iam get-role" for the access role.';
     return;
   }
   const borrowed = stack.resources.filter((id) =>
@@ -46,7 +52,12 @@ function* describeOldStack({ stack }: Source, { inputs }: TranslatedService): Ge
     yield `ECS uses ${borrowed.join(', ')} of the old stack. Deleting that stack breaks the service, because it also deletes their policies and routes. Remove only the App Runner resources from it.`;
   if (stack.urlUsers.length > 0)
     yield `These keep the default URL until you change them: ${stack.urlUsers.join(', ')}.`;
-  if (stack.unknown.length > 0)
-    yield `These depend on the deployment and are not carried over: ${stack.unknown.join(', ')}. Add them to the new template.`;
-  yield 'The tags of the old stack itself, and the boundaries of roles outside it, were not read. Give them to the new stack and its ExecutionRole.';
+  const unknown = [
+    ...(stack.hasUnknownBoundary && !Role ? ['the permissions boundary'] : []),
+    ...(Tags ? [] : stack.unknownTags),
+  ];
+  if (unknown.length > 0)
+    yield `These depend on the deployment and are not carried over: ${unknown.join(', ')}. Add them to the new template.`;
+  if (!Tags || !Role)
+    yield 'A template does not show the tags of its stack, or the boundaries of roles outside it. To carry them over, also pass the output of "aws apprunner list-tags-for-resource" and "aws iam get-role".';
 }

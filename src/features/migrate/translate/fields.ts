@@ -81,10 +81,14 @@ const SOURCE: Field = {
   AutoScalingConfiguration: { MinSize: 'number', MaxSize: 'number', MaxConcurrency: 'number' },
   CustomDomains: [{ DomainName: 'text', EnableWWWSubdomain: 'boolean' }],
   WebACL: { ARN: 'value' },
+  Tags: [{ Key: 'text', Value: 'text' }],
+  Role: {
+    PermissionsBoundary: { PermissionsBoundaryType: 'ignored', PermissionsBoundaryArn: 'text' },
+  },
 };
 
 const REQUIRED = new Set(
-  'Service ServiceName SourceConfiguration ImageIdentifier ImageRepositoryType Subnets DomainName ARN'.split(
+  'Service ServiceName SourceConfiguration ImageIdentifier ImageRepositoryType Subnets DomainName ARN Key'.split(
     ' ',
   ),
 );

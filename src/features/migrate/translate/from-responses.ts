@@ -25,6 +25,8 @@ const RELATED: { readonly [part: string]: readonly string[] } = {
   AutoScalingConfiguration: ['MinSize', 'MaxSize', 'MaxConcurrency'],
   CustomDomains: ['DomainName', 'EnableWWWSubdomain'],
   WebACL: ['ARN'],
+  Tags: ['Key', 'Value'],
+  Role: ['PermissionsBoundary'],
 };
 
 /** Where a related response and the service name the same resource. */
@@ -60,7 +62,7 @@ export function selectRelated(service: JsonValue, related: readonly Response[]):
     if (part === undefined || fields === undefined) {
       throw fail(
         'is not the output of a supported command',
-        'Specify the output of describe-vpc-connector, describe-auto-scaling-configuration, describe-custom-domains or get-web-acl-for-resource.',
+        'Specify the output of describe-vpc-connector, describe-auto-scaling-configuration, describe-custom-domains, list-tags-for-resource, get-web-acl-for-resource or get-role.',
       );
     }
     if (part in parts) throw fail(`repeats ${part}`, 'Specify one file of each kind.');

@@ -8,6 +8,7 @@ import {
   type Source,
   usesConnector,
 } from './source.ts';
+import { describeLostTags } from './tags.ts';
 
 /** Describes what behaves differently on ECS, and what does not move. */
 export function* listNotes(source: Source, answers: Decisions): Generator<string> {
@@ -21,6 +22,7 @@ export function* listNotes(source: Source, answers: Decisions): Generator<string
       yield `The variable ${name} has a default URL of App Runner, and is copied unchanged. Change it before you delete that service.`;
   yield* describeNetwork(source, answers);
   yield* describeRuntime(source, answers);
+  yield* describeLostTags(source);
 }
 
 function* describeTraffic(

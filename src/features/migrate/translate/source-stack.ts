@@ -15,8 +15,9 @@ export interface SourceStack {
   /** The ARN of the permissions boundary of the service's roles. */
   readonly boundary: string | undefined;
   readonly tags: readonly { readonly Key: string; readonly Value: string }[];
-  /** The tags and boundaries whose values only a deployment determines. */
-  readonly unknown: readonly string[];
+  /** Only a deployment determines the values of these. */
+  readonly unknownTags: readonly string[];
+  readonly hasUnknownBoundary: boolean;
 }
 
 export function readSourceStack(
@@ -57,12 +58,10 @@ export function readSourceStack(
     ],
     boundary: isLiteral(boundary) ? boundary : undefined,
     tags,
-    unknown: [
-      ...(boundary === undefined || isLiteral(boundary) ? [] : ['the permissions boundary']),
-      ...filterObjects(Tags)
-        .filter(({ Key }) => !tags.some((one) => one.Key === Key))
-        .map(({ Key }) => (isLiteral(Key) ? `tag ${Key}` : 'a tag')),
-    ],
+    hasUnknownBoundary: boundary !== undefined && !isLiteral(boundary),
+    unknownTags: filterObjects(Tags)
+      .filter(({ Key }) => !tags.some((one) => one.Key === Key))
+      .map(({ Key }) => (isLiteral(Key) ? `tag ${Key}` : 'a tag')),
   };
 }
 

@@ -12,6 +12,8 @@ export interface DeferredValue {
 
 export type SourceValue = string | DeferredValue;
 
+export type Tag = { readonly Key: string; readonly Value: string };
+
 interface ContainerSettings {
   readonly Port?: number;
   readonly StartCommand?: SourceValue;
@@ -81,6 +83,9 @@ export interface Source {
     readonly EnableWWWSubdomain?: boolean;
   }[];
   readonly WebACL?: { readonly ARN: SourceValue };
+  readonly Tags?: readonly { readonly Key: string; readonly Value?: string }[];
+  /** The access role or the instance role. */
+  readonly Role?: { readonly PermissionsBoundary?: { readonly PermissionsBoundaryArn?: string } };
   /** The connector's security group that belongs to this service alone. Tasks always join it. */
   readonly serviceSecurityGroup?: string;
   /** The decisions that an inventory answers. */
@@ -123,6 +128,11 @@ export function listConnectorGroups({ VpcConnector }: Source): readonly SourceVa
 export function listSharedGroups(source: Source): readonly string[] {
   const labels = new Set(listConnectorGroups(source).map(getLabel));
   return [...labels].filter((label) => label !== source.serviceSecurityGroup);
+}
+
+/** Returns the ARN of the permissions boundary for the new execution role. */
+export function getBoundary({ Role, stack }: Source): string | undefined {
+  return Role?.PermissionsBoundary?.PermissionsBoundaryArn ?? stack?.boundary;
 }
 
 export function isTraced({ Service }: Source): boolean {

@@ -113,6 +113,20 @@ test('the report names the users of the URL and the role, without values or mark
   assert.doesNotMatch(report, /hunter2|hello|OTHER/);
 });
 
+test("the report names the service's own variable with its default URL", () => {
+  const inventory = createInventory();
+  const { SourceConfiguration, ServiceUrl } = inventory.services[0].Service;
+  Object.assign(SourceConfiguration?.ImageRepository?.ImageConfiguration ?? {}, {
+    RuntimeEnvironmentVariables: { CALLBACK: `https://${ServiceUrl}/login` },
+  });
+  assert.match(formatInventoryReport(inventory), /Variable CALLBACK of shop-test-api contains/);
+});
+
+test('the report of a rebuild ends with its costs and the way back', () => {
+  const last = formatInventoryReport(createRebuildInventory()).split('\n## ').at(-1);
+  assert.match(last ?? '', /^Cutover.*cost money.*way back.*Automatic rollback/s);
+});
+
 test('the report of a rebuild shows the effect of each security group, and the topics', () => {
   const report = formatInventoryReport(createRebuildInventory());
   assert.match(report, /With omit, .* give to sg-02: all traffic to sg-02\./);

@@ -1,4 +1,5 @@
 /** `migrate generate --mode rebuild` for a rebuild that has begun. */
+import { jsonEquals } from '../../../../base/common/index.ts';
 import { join } from '../../../../base/host/index.ts';
 import type { AccountReader } from '../../../../base/sdk/index.ts';
 import {
@@ -38,6 +39,9 @@ interface Outcome extends Pick<MigrationReport, 'blockers' | 'summary'> {
   readonly migration?: Migration;
   readonly needsStep?: boolean;
 }
+
+const KEPT_TAGS =
+  'The App Runner service has other tags than the rebuild, which keeps its own. When the migration is complete, set default_tags in provider.tf.';
 
 const NETWORK_DECISIONS = ['subnets', 'assign_public_ip', 'env_sg'];
 
@@ -106,6 +110,7 @@ async function amend(
         (key) => `Ignoring ${key}, which the inventory answers or which does not apply.`,
       ),
       ...summary,
+      ...(jsonEquals(migration.tags ?? {}, decided.tags ?? {}) ? [] : [KEPT_TAGS]),
       ...listThresholdWarnings(inventory.rebuild?.errorRate, migration.alarmThreshold),
       ...(created?.isPastReady ? [] : listSizeWarnings(migration)),
       changed.length > 0 ? `Changed ${changed.join(', ')}.` : 'No decision has changed.',
@@ -128,9 +133,16 @@ function amendUncreated(
   { dependents }: Usage,
 ): Outcome {
   // These two determine the files that the prepare phase has put into the adopted root.
-  const { scope: _scope, shared: _shared, ...others } = decided;
+  const { scope: _scope, shared: _shared, tags: _tags, ...others } = decided;
   const { scope, shared } = dependents.includes('prepared') ? previous.migration : decided;
-  const migration = { ...others, ...(scope && { scope }), ...(shared && { shared }) };
+  // No phase may change the tags of the certificate.
+  const { tags } = dependents.includes('certificate') ? previous.migration : decided;
+  const migration = {
+    ...others,
+    ...(scope && { scope }),
+    ...(shared && { shared }),
+    ...(tags && { tags }),
+  };
   const { blockers, summary } = checkRecordedRoutes(migration);
   const stale = checkAge(inventory, (access.now ?? Date.now)());
   return { migration, blockers: [...blockers, ...stale], summary };

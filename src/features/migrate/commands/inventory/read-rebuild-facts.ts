@@ -63,7 +63,9 @@ async function readRole({ reader, gaps }: InventoryContext, arn: string) {
   const attached = await readAll(reader, 'iam', 'ListAttachedRolePolicies', { RoleName });
   for (const { PolicyArn = '' } of attached.AttachedPolicies ?? [])
     policies.push(parse(await readManagedPolicy(reader, PolicyArn)));
-  return { arn, trustPolicy: parse(Role?.AssumeRolePolicyDocument), policies };
+  const boundary = Role?.PermissionsBoundary?.PermissionsBoundaryArn;
+  const trustPolicy = parse(Role?.AssumeRolePolicyDocument);
+  return { arn, trustPolicy, policies, ...(boundary && { boundary }) };
 }
 
 /** Returns undefined if a key is named by an alias or cannot be looked up, which needs a decision. */
