@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { diffLines } from 'diff';
 import { readDataFile } from '../../../src/base/data/index.ts';
 import { FINDING_CODES, loadFindingExplanations } from '../../../src/base/findings/index.ts';
 import { NOT_SIMULATED } from '../../../src/cloudformation/resources/index.ts';
@@ -38,12 +39,28 @@ test('data/finding-samples.json is generated from the tested cases', () => {
     assert(paragraphs.includes('Failing:') && paragraphs.includes('Corrected:'), code);
 });
 
+/** Shows a correction as a diff if both versions are one block of YAML with common lines. */
+function mergeVersions(paragraphs: readonly string[]): readonly string[] {
+  const at = paragraphs.indexOf('Failing:');
+  const [, failing, corrected = ''] =
+    /^Failing:```yaml\n([^`]+)```Corrected:```yaml\n([^`]+)```$/.exec(
+      paragraphs.slice(at).join(''),
+    ) ?? [];
+  const parts = failing === undefined ? [] : diffLines(failing, corrected);
+  if (parts.every(({ added, removed }) => added || removed)) return paragraphs;
+  const lines = parts.map(({ added, removed, value }) =>
+    value.replace(/^(?=.)/gm, added ? '+' : removed ? '-' : ' '),
+  );
+  return [...paragraphs.slice(0, at), 'Correction:', `\`\`\`diff\n${lines.join('')}\`\`\``];
+}
+
 test('the findings page is generated from the catalog', () => {
   const page = 'docs/reference/findings.md';
   const { text } = readPage(page);
   const introduction = text.slice(0, text.indexOf('\n## '));
   const sections = [...loadFindingExplanations()].map(
-    ([code, body]) => `\n## ${code}\n\n${[body, ...(SAMPLES[code] ?? [])].join('\n\n')}\n`,
+    ([code, body]) =>
+      `\n## ${code}\n\n${[body, ...mergeVersions(SAMPLES[code] ?? [])].join('\n\n')}\n`,
   );
   assertGoldenFile(join(ROOT, page), text, introduction + sections.join(''));
 });
