@@ -168,6 +168,13 @@ test('a database starts during the build, and leaves nothing if the build fails'
   const resumed = (await deploy()).stderr;
   assert.deepEqual(resumed.match(/Preparing postgres|Built/g), ['Preparing postgres', 'Built']);
   assert.equal(query('SELECT * FROM kept'), '7\n');
+
+  // A cached build starts nothing early.
+  await cli.run('delete web --volumes');
+  const [early, late] = [result, (await deploy()).result].map(
+    ({ stacks }) => stacks[0]?.databases?.[0]?.localAddress,
+  );
+  assert.equal(late, early);
 });
 
 test('a proxy starts during the build, keeps its URL, and is not disturbed by a later build', async (t) => {

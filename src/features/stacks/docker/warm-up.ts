@@ -1,7 +1,7 @@
 // Starts the proxies, databases and emulator of a deployment while its images are built.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { assertDefined, SECOND_MS, toEnvironmentKey } from '../../../base/common/index.ts';
+import { SECOND_MS, toEnvironmentKey } from '../../../base/common/index.ts';
 import { listActiveStacks } from '../../../cloudformation/engine/index.ts';
 import type { OperationRunner } from '../../../deploy/execution/run-operation.ts';
 import { getLiveStack } from '../../../deploy/outcomes/stack-outcome.ts';
@@ -52,13 +52,15 @@ export async function warmUp(
   if ('rejection' in plan) return; // The deployment reports it.
   const timing = request.timing ?? 'local';
   const { done } = await deployInFork(forked, forked.tx, targets, timing, plan.all);
-  const stacks = done.flatMap((outcome) => getLiveStack(outcome) ?? []);
-  const world = done[0]?.world;
+  const inDocker = done.filter((outcome) => outcome.world.home === session.world.home);
+  const stacks = inDocker.flatMap((outcome) => getLiveStack(outcome) ?? []);
+  const world = inDocker[0]?.world;
   if (world === undefined) return;
   for (const { place, stackId, stackName } of stacks) {
     ensureEnvironment(session.world, toEnvironmentKey(place));
     // A simulated stack has no options for containers.
-    world.settings[stackId] = assertDefined(settings.get(stackName), 'the stack is a target');
+    const real = settings.get(stackName);
+    if (real) world.settings[stackId] = real;
   }
   connection.warmUp?.({ images, rehearsal: { world, stacks } });
 }

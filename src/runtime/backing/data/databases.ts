@@ -18,6 +18,7 @@ import { mergeAccounts } from './account.ts';
 import { describeAccess, describeUnavailable } from './additions.ts';
 import type { Credentials } from './engines.ts';
 import { createServerLauncher, getAuthority, untilAborted } from './launcher.ts';
+import { createPortChooser } from './local-port.ts';
 import { type DataReference, listDataReferences } from './references.ts';
 import { type DataServer, describeServer } from './servers.ts';
 import { listMissingSetup } from './setup.ts';
@@ -107,11 +108,15 @@ export function createDatabaseService(context: BackingContext): WarmingService {
     )
       return;
     const { resource } = server;
-    const { name = resource.id } = findOwner({ world: later, worlds: [] }, env, resource) ?? {};
-    state.dataVolumes = { ...state.dataVolumes, [key]: { resource, name, stackId: null } };
+    const owner = findOwner({ world: later, worlds: [] }, env, resource);
+    const volume: DataVolume = { resource, name: owner?.name ?? resource.id, stackId: null };
+    state.dataVolumes = { ...state.dataVolumes, [key]: volume };
     context.save();
-    const image = images[server.image] ?? server.image;
-    await launch({ key, server, image, names: listNames(ecs, server) }, name);
+    const [image, names] = [images[server.image] ?? server.image, listNames(ecs, server)];
+    // The port follows from the stack, whether or not the server starts early.
+    const hostPort = await createPortChooser(context, owner ?? volume)();
+    volume.server = { image, hostnames: names, port: server.port, hostPort };
+    await launch({ key, server, image, names }, volume.name);
   };
 
   return {

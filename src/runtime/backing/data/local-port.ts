@@ -25,20 +25,12 @@ async function ensurePublished(
   context: BackingContext,
   spec: BackingContainerSpec,
 ): Promise<BackingContainer> {
-  const { host, home, world } = context;
+  const { host, world } = context;
   const states = Object.values(world.docker);
   const volume = states.map(({ dataVolumes }) => dataVolumes?.[spec.key]).find(Boolean);
   if (volume === undefined) return host.ensureContainer(spec);
   const port = assertDefined(spec.listens?.[0], 'a data server listens on a port');
-  const taken = new Set(
-    states.flatMap(({ loadBalancers = [], dataVolumes = {} }) => [
-      ...loadBalancers.flatMap(({ listeners }) => listeners.map(({ hostPort }) => hostPort)),
-      ...Object.values(dataVolumes).flatMap((one) =>
-        one.isKept ? [] : (one.server?.hostPort ?? []),
-      ),
-    ]),
-  );
-  const choose = () => chooseHostPort(toSeed(home.folder, volume), LOOPBACK, taken);
+  const choose = createPortChooser(context, volume);
   const preferred = volume.server?.hostPort ?? (await choose());
   const record = (
     local: Pick<NonNullable<DataVolume['server']>, 'hostPort' | 'forwardCommand'>,
@@ -69,9 +61,21 @@ async function ensurePublished(
   return container;
 }
 
-/** A stack that is deleted and created again has the same seed. */
-function toSeed(folder: string, { rootId, stackId, name }: DataVolume): string {
-  return `${folder} ${(rootId ?? stackId)?.split('/')[1]} ${name}`;
+/** Each call returns another port. A stack that is deleted and created again gets the same ones. */
+export function createPortChooser(
+  { home, world }: BackingContext,
+  { rootId, stackId, name }: Pick<DataVolume, 'rootId' | 'stackId' | 'name'>,
+): () => Promise<number> {
+  const taken = new Set(
+    Object.values(world.docker).flatMap(({ loadBalancers = [], dataVolumes = {} }) => [
+      ...loadBalancers.flatMap(({ listeners }) => listeners.map(({ hostPort }) => hostPort)),
+      ...Object.values(dataVolumes).flatMap((one) =>
+        one.isKept ? [] : (one.server?.hostPort ?? []),
+      ),
+    ]),
+  );
+  const seed = `${home.folder} ${(rootId ?? stackId)?.split('/')[1]} ${name}`;
+  return () => chooseHostPort(seed, LOOPBACK, taken);
 }
 
 /** Docker Desktop and rootless daemons have their own words for a port that they cannot bind. */
