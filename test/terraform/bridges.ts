@@ -13,9 +13,13 @@ export function createBridges(serve: Config, moto: Config): { readonly [action: 
   const [ecs, motoEcs, elb] = [new ECS(serve), new ECS(moto), new ElasticLoadBalancingV2(moto)];
   /** The cluster of each service that has a scalable target. */
   const scaled = new Map<string, string>();
+  const scalingTags = new Map<unknown, unknown>();
   return {
     // Application Auto Scaling raises the desired count to the minimum.
-    async 'application-autoscaling:RegisterScalableTarget'({ ResourceId, MinCapacity }, send) {
+    async 'application-autoscaling:RegisterScalableTarget'(
+      { ResourceId, MinCapacity, Tags },
+      send,
+    ) {
       const [, cluster = '', service = ''] = `${ResourceId}`.split('/');
       const { services = [] } = await ecs.describeServices({ cluster, services: [service] });
       if (services.length === 0) return send();
@@ -28,7 +32,9 @@ export function createBridges(serve: Config, moto: Config): { readonly [action: 
       scaled.set(service, cluster);
       if (Number(MinCapacity) > (services[0]?.desiredCount ?? 0))
         await ecs.updateService({ cluster, service, desiredCount: Number(MinCapacity) });
-      return send();
+      const reply = await send();
+      if (Tags) scalingTags.set(JSON.parse(reply.body).ScalableTargetARN, Tags);
+      return reply;
     },
 
     // ECS registers one target per running task. moto reports every target as healthy.
@@ -85,10 +91,10 @@ export function createBridges(serve: Config, moto: Config): { readonly [action: 
     },
 
     // moto does not implement this operation.
-    'application-autoscaling:ListTagsForResource': async () => ({
+    'application-autoscaling:ListTagsForResource': async ({ ResourceARN }) => ({
       status: 200,
       headers: {},
-      body: '{}',
+      body: JSON.stringify({ Tags: scalingTags.get(ResourceARN) }),
     }),
 
     // moto has no policy simulator, so everything is allowed.

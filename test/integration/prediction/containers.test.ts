@@ -350,7 +350,9 @@ for (const { what, commands, onAws } of rows) {
       const same = simulated[at];
       const summarize = (item: ResultDocument['diagnosis'][number]) =>
         `${item.code} ${item.logicalId} ${item.fix?.summary}`;
-      assert.deepEqual(diagnosis.map(summarize), same?.diagnosis.map(summarize));
+      // Only Docker offers to run a task definition that no service uses.
+      const shared = diagnosis.filter(({ code }) => code !== 'TASK-NOT-RUN');
+      assert.deepEqual(shared.map(summarize), same?.diagnosis.map(summarize));
       const times = diagnosis.flatMap(({ evidence }) => evidence.map((item) => item.at ?? ''));
       const now = new Date().toISOString();
       assert(
