@@ -103,10 +103,8 @@ export async function runStop(
   const app = await context.loadApp();
   const { items } = await app.stopStacks({ ...toReadOptions(flags, context), stacks });
   const names = items.map(({ StackName }) => StackName).join(', ');
-  const text = names
-    ? `Stopped ${names}. The next deploy resumes with the same URLs and data.\n`
-    : 'No stack runs in Docker.\n';
-  printItems(items, () => text, flags, context);
+  const text = `Stopped ${names}. The next deploy resumes with the same URLs and data.\n`;
+  printItems(items, () => text, flags, context, 'No stack runs in Docker');
 }
 
 export async function runDoctor(flags: DoctorFlags, context: CliContext): Promise<void> {
@@ -149,13 +147,14 @@ export function printItems(
   text: QueryCommand['text'],
   { output }: CommonFlags,
   { terminal: { stdout, stderr, env } }: CliContext,
+  whenEmpty = 'No results',
 ): void {
   if (output !== 'text') {
     const document = { schemaVersion: 1, items };
     stdout.write(`${JSON.stringify(document, null, output === 'json' ? 2 : 0)}\n`);
     return;
   }
-  if (items.length === 0) stderr.write('No results\n');
+  if (items.length === 0) stderr.write(`${whenEmpty}\n`);
   else
     stdout.write(
       text(items, detectColorLevel(stdout, env), stdout.isTTY ? stdout.columns : undefined),

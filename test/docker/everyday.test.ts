@@ -73,8 +73,10 @@ test('a stopped stack has no containers, stays stopped, and resumes without a fa
     assert.equal(await read(url), 'v0');
     const { code, stdout, stderr } = await ended;
     assert.equal(code, 0);
-    assert.doesNotMatch(stdout + stderr, /exited|fail|warning/i);
+    assert.doesNotMatch(stdout + stderr, /exited|fail|warning|whole deployment|open files/i);
+    assert.match(stdout, /STABLE {2}web {2}Started 1 service again/);
   }
+  assert.equal((await deploy()).result.stacks[0]?.restartedServices, undefined);
   await cli.items('stop');
   cli.write('web.yml', SAMPLE.replace('- Name: web', '$&\n          StopTimeout: 5'));
   const { diagnosis } = (await deploy('--verbose')).result;
@@ -88,6 +90,7 @@ test('a stopped stack has no containers, stays stopped, and resumes without a fa
   assert.equal(await read(url), 'v0');
   await cli.items('stop');
   assert.equal((await cli.run('delete web other')).code, 0);
+  assert.match((await cli.run('stop')).stderr, /No stack runs in Docker/);
   assert.deepEqual([list(), list('volume ls')], [[], []]);
 });
 

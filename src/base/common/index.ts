@@ -128,6 +128,7 @@ export { formatMeantName, readMeantName } from './meant-name.ts';
 export { memoize, memoizeWeakly } from './memoize.ts';
 export type { NetworkHop } from './network-hop.ts';
 export { omitUndefined } from './omit-undefined.ts';
+export { OPEN_FILES_ASSUMPTION } from './open-files.ts';
 export {
   describeOrigin,
   indexOrigins,

@@ -38,7 +38,7 @@ import { getCurrentServices } from '../outcomes/diagnosis-context.ts';
 import { diagnoseLocalProblems, listStackAssumptions } from '../outcomes/findings.ts';
 import { getLocalListeners, listListenerAssumptions } from '../outcomes/local-listeners.ts';
 import { listLiveMembers, type StackMember } from '../outcomes/stack-results.ts';
-import { listStackServices } from '../outcomes/stack-services.ts';
+import { listStackServices, type StackService } from '../outcomes/stack-services.ts';
 import type { Session } from '../workspace/transaction.ts';
 import { findClusterBlocks } from './cluster-blocks.ts';
 import type { ControllerConfig } from './controllers.ts';
@@ -66,6 +66,8 @@ export async function settleServices(
   const { world } = session;
   const { connection, config, inbox } = context;
   const { isSet } = config.stabilizing;
+  const { tasks = {} } = world.docker[toEnvironmentKey(stack.place)] ?? {};
+  const earlierTasks = new Set(Object.keys(tasks));
   setStackStopped(world, stack, false);
   const outdated = await listOutdatedServices(world, stack);
   const forced = outdated.filter(({ canForce }) => canForce);
@@ -139,14 +141,19 @@ export async function settleServices(
     buildMemberResult(world, member, down, { isSet, isCutOff }),
   );
   const [root, ...nested] = outcomes;
+  const started = Object.values(tasks).filter(
+    ({ spec, isRunning }) => isRunning && !earlierTasks.has(spec.task),
+  );
+  const restarted = listStackServices(world, stack).filter(
+    ({ arn }) =>
+      started.some(({ spec }) => spec.owner === arn) && !forced.some((one) => one.arn === arn),
+  );
+  const toPath = (one: StackService): string => getServicePath(world, one.stack, one.logicalId);
   return {
     result: {
       ...assertDefined(root, 'the root stack is the first member').result,
-      ...(forced.length > 0 && {
-        forcedDeployments: forced.map(({ stack: own, logicalId }) =>
-          getServicePath(world, own, logicalId),
-        ),
-      }),
+      ...(forced.length > 0 && { forcedDeployments: forced.map(toPath) }),
+      ...(restarted.length > 0 && { restartedServices: restarted.map(toPath) }),
     },
     nested: nested.map(({ result }) => result),
     findings: [

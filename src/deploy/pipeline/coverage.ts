@@ -72,7 +72,7 @@ function assessStack(
       const own =
         ended || isForced(outcome, stack, resource.logicalId)
           ? assess(outcome, stack, resource, request)
-          : withLevel(unchecked(UNCHANGED));
+          : assessUnchanged(outcome, stack, resource.logicalId);
       const path = `${root.stackName}/${getServicePath(world, stack, resource.logicalId)}`;
       const start = world.started?.services?.[path];
       if (start?.isHealthy) {
@@ -123,6 +123,18 @@ function limit(level: Level, reason: string): Level {
 
 function withLevel(level: Level): ServiceCoverage {
   return { levels: Object.fromEntries(SERVICE_AREAS.map((area) => [area, level])) };
+}
+
+function assessUnchanged(
+  { world, result }: StackOutcome,
+  stack: Stack,
+  logicalId: LogicalId,
+): ServiceCoverage {
+  const { levels } = withLevel(unchecked(UNCHANGED));
+  if (!result.restartedServices?.includes(getServicePath(world, stack, logicalId)))
+    return { levels };
+  const health = unchecked('restarted tasks are not watched');
+  return { levels: { ...levels, 'container-start': CHECKED, health } };
 }
 
 function isForced({ world, result }: StackOutcome, stack: Stack, logicalId: LogicalId): boolean {

@@ -26,6 +26,8 @@ export function countUncheckedChanges({ project }: ResultDocument): string[] {
 /** Describes a stack that the update left as it was. */
 export function describeUnchanged({ base, project, stacks }: ResultDocument): string {
   if (stacks.some((one) => one.forcedDeployments)) return 'Forced deployment';
+  const restarted = stacks.flatMap((one) => one.restartedServices ?? []);
+  if (restarted.length > 0) return `Started ${pluralize(restarted.length, 'service')} again`;
   if (base?.unreproduced) return 'Changes unknown';
   const isChanged = project?.uncheckedChanges ?? project?.services?.some((one) => one.affected);
   return isChanged ? 'Not updated' : 'No changes';

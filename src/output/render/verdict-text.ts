@@ -392,7 +392,7 @@ function summarizeStack(stack: StackResult, result: ResultDocument): string {
     return `${found} (static checks only)`;
   }
   if (stack.duration === null && operation === 'UPDATE')
-    return `${describeUnchanged(result)} (${status})`;
+    return `${describeUnchanged({ ...result, stacks: [stack] })} (${status})`;
   const after = stack.duration === null ? '' : ` after ${formatIsoDuration(stack.duration)}`;
   // Docker then ran single tasks, and no operation.
   const kind = result.project?.services ? 'simulation' : runtime.kind;

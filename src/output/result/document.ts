@@ -229,6 +229,8 @@ export interface StackResult {
   readonly serviceDeployment?: ServiceDeploymentResult;
   /** The services that were deployed again because their local images or test values changed. */
   readonly forcedDeployments?: readonly string[];
+  /** The unchanged services whose missing tasks were started again, as after `stop`. */
+  readonly restartedServices?: readonly string[];
 }
 
 /** The deployment that `explain --service` judged. */

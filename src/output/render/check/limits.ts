@@ -1,5 +1,6 @@
 // Says briefly what a check did not cover, guessed or assumed.
 
+import { OPEN_FILES_ASSUMPTION } from '../../../base/common/index.ts';
 import type { ProjectChoiceResult, ResultDocument } from '../../result/index.ts';
 import { isNewError } from '../../result/index.ts';
 import { outlineAssumptions } from '../assumption-text.ts';
@@ -38,7 +39,9 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
   const count = hasError || isShort ? 1 : ITEMS_SHOWN;
   const names = [...new Set(listPlaceholders(result).map(({ name }) => name))];
   const differences = result.assumptions.filter((text) => URL_DIFFERENCE.test(text));
-  const assumptions = result.assumptions.filter((text) => !differences.includes(text));
+  const assumptions = result.assumptions.filter(
+    (text) => !differences.includes(text) && (text !== OPEN_FILES_ASSUMPTION || lacksFiles(result)),
+  );
   const { shown, omitted } = outlineAssumptions(
     omitImpliedAssumptions({ ...result, assumptions }),
     true,
@@ -75,6 +78,12 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
     ]),
     ...renderNextStep(result, 'Next'.padEnd(LABEL_WIDTH), options),
   ];
+}
+
+function lacksFiles({ diagnosis }: ResultDocument): boolean {
+  return diagnosis
+    .flatMap(({ evidence }) => evidence)
+    .some(({ text }) => /EMFILE|open files|file descriptors/i.test(text));
 }
 
 /** An area that a simulation did not check stands for its assumptions, unless one could decide the verdict. */

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { HostConfig } from 'dockerode';
 import type { ContainerDefinition, WorkloadSpec } from '../../../aws/task-runtime/index.ts';
+import { OPEN_FILES_ASSUMPTION } from '../../../base/common/index.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { getNetworkSysctls, MEBIBYTE } from '../settings.ts';
 
@@ -47,8 +48,7 @@ const OPEN_FILES: PlatformDefault = {
     ],
   }),
   refusal: /rlimit/i,
-  assumption:
-    "Containers behave the same with the Docker daemon's limit on open files (this machine cannot grant Fargate's 65,535)",
+  assumption: OPEN_FILES_ASSUMPTION,
 };
 
 /** Rootless daemons often lack the CPU controller. The messages are from Docker, crun and runc. */
