@@ -56,6 +56,8 @@ export function applyStopRequest(context: SchedulerContext, service: ServiceStat
   entry.stopType = null;
   // The deployment just ended, or there is nothing left to roll back to.
   if (primary.rolloutState !== 'IN_PROGRESS' || isCleaningUp(primary)) return;
+  // The circuit breaker or an alarm has begun the rollback since the request.
+  if (rollback && primary.id !== entry.deployment) return;
   const reason = rolloutReason.stoppedByUser(primary.id);
   endDeployment(context, service, primary, { by: 'user', reason, rollback });
 }

@@ -244,6 +244,29 @@ test('4.52: StopServiceDeployment restores the last COMPLETED deployment even wi
   );
 });
 
+test('4.52: a requested rollback does not stop a rollback that begins before the request is applied', () => {
+  const triggers = {
+    alarm: (world) => recordAlarmState(getEcsContext(world), 'errors', 'ALARM'),
+    breaker: (world, service) =>
+      Object.assign(getPrimary(world, service), { tripsAtMs: world.nowMs }),
+  };
+  const deploymentCircuitBreaker = { enable: true, rollback: true };
+  for (const [name, trigger] of Object.entries(triggers)) {
+    const configuration = { alarms: ALARMS, deploymentCircuitBreaker };
+    const { world, service } = startUpdate(configuration);
+    advanceTime(world, 1_000);
+    stop(world, service);
+    trigger(world, service);
+    advanceTime(world, 120_000);
+    const { revision, rolloutState } = getPrimary(world, service);
+    assert.deepEqual(
+      [name, revision.taskDefinition.split('/').at(-1), rolloutState],
+      [name, 'web:1', 'COMPLETED'],
+    );
+    assert.equal(describeNewest(world, service)['status'], 'ROLLBACK_SUCCESSFUL');
+  }
+});
+
 test('4.52: StopServiceDeployment with ABORT fails the deployment and does not roll back', () => {
   const { world, service } = startUpdate({}, { 'web:2': { pull: ['not-found'] } });
   advanceTime(world, 1_000);
