@@ -15,6 +15,7 @@ import {
   recordDockerData,
   recordInterrupted,
   recordKubernetes,
+  recordStopped,
 } from './record/containers.ts';
 import { recordDocuments } from './record/documents.ts';
 import { recordFindings } from './record/findings.ts';
@@ -51,6 +52,7 @@ const RECORDERS: { readonly [name: string]: (recording: Recording) => Promise<vo
   acceptances: recordAcceptances,
   docker: recordDocker,
   'docker-data': recordDockerData,
+  stopped: recordStopped,
   interrupted: recordInterrupted,
   kubernetes: recordKubernetes,
 };

@@ -1,9 +1,13 @@
 /** Records stacks with running containers, and what a test needs to create the containers again. */
 import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ContainerInspectInfo } from 'dockerode';
+import type { ContainerInspectInfo, VolumeInspectInfo } from 'dockerode';
+import { MOTO_IMAGE } from '../../src/runtime/backing/aws/moto.ts';
 import { buildFixtureImage, FIXTURE_IMAGE } from '../../test/compatibility/state-fixtures.ts';
+import { connectToEmulator } from '../../test/docker/restarts.ts';
+import { ensureStandIn } from '../../test/docker/stand-ins.ts';
 import type { Recording } from './recording.ts';
 
 const DEPLOY = 'deploy service.yml --stack-name app --no-predict --runtime';
@@ -19,9 +23,42 @@ export async function recordDockerData(recording: Recording): Promise<void> {
   await buildImages();
   await recording.run(`${DEPLOY.replace('service.yml', 'files.yml')} docker`);
   await recording.saveState();
-  const name = runDocker('volume', 'ls', '--quiet', '--filter', toFilter(recording)).trim();
-  const [{ Name, Labels }] = JSON.parse(runDocker('volume', 'inspect', name));
+  const [{ Name, Labels } = {}] = inspectVolumes(recording);
   recording.saveJson('volume.json', { Name, Labels: { ...Labels, ...MACHINE } });
+}
+
+export async function recordStopped(recording: Recording): Promise<void> {
+  await buildImages();
+  await ensureStandIn('moto', MOTO_IMAGE);
+  const deploy = `${DEPLOY.replace('service.yml', 'stores.yml')} docker`;
+  const writeNote = (text: string): void => {
+    for (const { Name, Mountpoint } of inspectVolumes(recording))
+      if (Name.includes('-data-') && readdirSync(Mountpoint).length === 0)
+        writeFileSync(join(Mountpoint, 'note'), text);
+  };
+  await recording.run(deploy);
+  writeNote('replaced');
+  await recording.run(`${deploy} --parameter-overrides Encrypted=true`);
+  writeNote('current');
+  const state = join(recording.project, '.overcast-cfn');
+  const [, url] = /"local":"(.*?)"/.exec(readFileSync(join(state, 'docker.json'), 'utf8')) ?? [];
+  for (const name of ['first', 'second'])
+    await connectToEmulator(`AWS calls from containers go to ${url}`).write(name);
+  await recording.run('stop');
+  rmSync(join(state, 'tls'), { recursive: true }); // It has a private key.
+  await recording.saveState();
+  recording.saveJson(
+    'volumes.json',
+    inspectVolumes(recording).map(({ Name, Labels, Mountpoint }) => ({
+      Name,
+      Labels: { ...Labels, ...MACHINE },
+      files: Object.fromEntries(
+        readdirSync(Mountpoint, { recursive: true, encoding: 'utf8' })
+          .filter((path) => statSync(join(Mountpoint, path)).isFile())
+          .map((path) => [path, readFileSync(join(Mountpoint, path), 'utf8')]),
+      ),
+    })),
+  );
 }
 
 export async function recordInterrupted(recording: Recording): Promise<void> {
@@ -57,6 +94,11 @@ function runDocker(...args: readonly string[]): string {
 
 function toFilter({ project }: Recording): string {
   return `label=overcast-cfn.state-folder=${join(project, '.overcast-cfn')}`;
+}
+
+function inspectVolumes(recording: Recording): readonly VolumeInspectInfo[] {
+  const names = runDocker('volume', 'ls', '--quiet', '--filter', toFilter(recording));
+  return JSON.parse(runDocker('volume', 'inspect', ...(names.match(/\S+/g) ?? [])));
 }
 
 function listContainers(recording: Recording): string[] {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { MOTO_IMAGE } from '../../src/runtime/backing/aws/moto.ts';
 import {
   buildFixtureImage,
   FIXTURE_IMAGE,
@@ -11,6 +12,8 @@ import {
 } from '../compatibility/state-fixtures.ts';
 import { createDockerCli } from './docker-cli.ts';
 import { callDaemon, removeImage } from './images.ts';
+import { connectToEmulator } from './restarts.ts';
+import { ensureStandIn } from './stand-ins.ts';
 
 /** Each build of the image has another ID, which would count as an edit. */
 async function adoptImageId(stateDir: string): Promise<void> {
@@ -26,6 +29,7 @@ async function adoptImageId(stateDir: string): Promise<void> {
 
 describe('released state with Docker', { concurrency: true }, () => {
   before(buildFixtureImage);
+  before(() => ensureStandIn('moto', MOTO_IMAGE));
   after(() => removeImage(FIXTURE_IMAGE));
 
   for (const fixture of listFixtures('docker-data')) {
@@ -44,6 +48,37 @@ describe('released state with Docker', { concurrency: true }, () => {
       assert.equal(code, 0, stdout);
       const [{ LocalUrl }] = readFixtureFile(fixture, 'listings.json').outputs;
       assert.equal(await (await fetch(`${LocalUrl}note`)).text(), 'kept');
+    });
+  }
+
+  for (const fixture of listFixtures('stopped')) {
+    test(`${fixture}: the stack resumes with its URL, its data and its kept volume`, async (t) => {
+      const cli = createDockerCli(t);
+      const stateDir = restoreFixture(fixture, cli.folder);
+      for (const { Name, Labels, files } of readFixtureFile(fixture, 'volumes.json')) {
+        const { json } = await callDaemon('POST', '/volumes/create', {
+          Name,
+          Labels: { ...Labels, 'overcast-cfn.state-folder': stateDir },
+        });
+        for (const [name, content] of Object.entries(files)) {
+          const path = join(String(json['Mountpoint']), name);
+          mkdirSync(dirname(path), { recursive: true });
+          writeFileSync(path, String(content));
+        }
+      }
+      const [{ LocalUrl }] = readFixtureFile(fixture, 'listings.json').outputs;
+      const resume = async () => {
+        const { code, stdout, stderr } = await cli.run('deploy stores.yml --stack-name app');
+        assert.equal(code, 0, stdout + stderr);
+        assert.doesNotMatch(stdout, /EMULATOR-DATA-LOST/);
+        await connectToEmulator(stderr).assertHas(['first', 'second']);
+        return (await fetch(`${LocalUrl}note`)).text();
+      };
+      assert.equal(await resume(), 'current');
+      const [command = ''] = /restore-data [\w-]+/.exec((await cli.run('doctor')).stdout) ?? [];
+      assert.equal((await cli.run(command)).code, 0);
+      await cli.items('stop');
+      assert.equal(await resume(), 'replaced');
     });
   }
 
