@@ -200,6 +200,7 @@ function compileRequest(
     substitutions: files.substitutions,
     deployed: isRepeated ? existing.model : undefined,
     earlier: isNew ? undefined : readPlaceholderTable(existing.model),
+    lateValues: existing?.model.origins?.lateValues,
     onChoice: options.onChoice,
     onUnknown: options.onUnknown,
     ...(target.parentResource && { parentResource: target.parentResource }),

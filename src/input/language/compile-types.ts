@@ -33,6 +33,8 @@ export interface CompileInputs extends Environment {
   readonly deployed?: StackModel | undefined;
   /** The placeholders of the stack's previous version. Each is kept if its uses still accept it. */
   readonly earlier?: PlaceholderTable | undefined;
+  /** See `StackOrigins`. */
+  readonly lateValues?: { readonly [input: string]: string } | undefined;
   readonly onUnknown?: ((unknown: UnknownValue) => void) | undefined;
   /** Called for each value for which `--invent` has alternatives, even if compilation then fails. */
   readonly onChoice?: ((choice: PlaceholderChoice) => void) | undefined;

@@ -18,7 +18,10 @@ export function resolveSsmParameter(
   sources: ParameterContext,
 ): string {
   const { template, inputs, lookups } = sources;
-  const found = name === '' ? undefined : lookups.ssmParameter(name);
+  const stored = name === '' ? undefined : lookups.ssmParameter(name);
+  const late = inputs.lateValues?.[`parameter ${declaration.name}`];
+  // The placeholder of a base stays for as long as the value for which it stands.
+  const found = typeof stored === 'object' && stored.value === late ? 'assumed' : stored;
   const displayName = declaration.noEcho ? MASK : name;
   if (found === 'assumed' && !inputs.invent) return assumeSsmValue(name, declaration, sources);
   // A placeholder stands in for the value, but the parameter must still exist.
