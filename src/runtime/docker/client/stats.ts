@@ -36,10 +36,11 @@ export async function countRunnableThreads(
     const listed: {
       readonly Titles?: readonly string[];
       readonly Processes?: readonly string[][];
-    } = await docker.getContainer(name).top({ ps_args: '-eL -o pid,stat', abortSignal });
+    } = await docker.getContainer(name).top({ ps_args: '-eL -o pid,stat,comm', abortSignal });
     if (!listed.Titles?.join(' ').includes('STAT')) return undefined;
-    // Podman can return a whole line as one column.
-    return (listed.Processes ?? []).filter((row) => /(^|\s)R/.test(row.join(' '))).length;
+    // Podman can return a whole line as one column, and lists the `ps` that it runs in the container.
+    const rows = (listed.Processes ?? []).map((row) => row.join(' ').trim().split(/\s+/));
+    return rows.filter(([, state, command]) => state?.startsWith('R') && command !== 'ps').length;
   } catch (error) {
     if (parseDaemonError(error).status === undefined) throw error;
     return undefined;
