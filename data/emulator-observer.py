@@ -9,6 +9,7 @@ import io
 import json
 import os
 import re
+import signal
 import ssl
 import sys
 import threading
@@ -17,9 +18,14 @@ import traceback
 from urllib.parse import parse_qsl, unquote
 from xml.etree import ElementTree
 
+# Process 1 ignores a signal without a handler, and the next imports take seconds.
+signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+
 from moto import server
 from werkzeug.serving import make_server
 from werkzeug.wsgi import get_input_stream
+
+from corrections import correct_copies, encode_headers
 
 HOSTNAME = sys.argv[1]
 CALLS_PATH = "/moto-api/overcast-cfn/calls"
@@ -187,7 +193,9 @@ def handle(application, environ, start_response):
     except Exception as error:  # moto answers a malformed request. The message could quote it.
         print(f"A request was not recorded: {type(error).__name__}", file=sys.stderr)
         traceback.print_tb(error.__traceback__)
-    return dispatch(application, environ, start_response)
+    if "HTTP_X_AMZ_COPY_SOURCE" in environ:
+        correct_copies()
+    return dispatch(application, environ, encode_headers(start_response))
 
 
 class ReloadingContext(ssl.SSLContext):

@@ -4,16 +4,22 @@ import json
 import os
 import re
 import signal
-import socket
 import threading
-import time
 import traceback
 from urllib.parse import unquote
+
+from werkzeug.wsgi import get_input_stream
 
 import snapshot
 
 START_PATH = "/moto-api/overcast-cfn/start"
-CREDENTIAL = re.compile(r"Credential=([^/]*)/\d+/([\w-]+)/([\w-]+)/")
+STORE_ACTIONS = {
+    "/moto-api/overcast-cfn/stores/check": lambda _: {},
+    "/moto-api/overcast-cfn/stores/export": snapshot.export_store,
+    "/moto-api/overcast-cfn/stores/import": snapshot.import_store,
+    "/moto-api/overcast-cfn/stores/remove": snapshot.remove_store,
+}
+CREDENTIAL = re.compile(r"Credential=([^/]*)/\d+/[\w-]+/([\w-]+)/")
 READ = re.compile(r"(Batch|Transact)?(Get|List|Describe|Query|Scan|Receive)")
 DATA = "the objects and table items that changed after its last orderly stop"
 MESSAGES = "any queued messages"
@@ -21,32 +27,39 @@ VALUES = "the secrets and parameters that the application had written"
 RISKS = {"dynamodb": DATA, "s3": DATA, "sns": MESSAGES, "sqs": MESSAGES, "secretsmanager": VALUES, "ssm": VALUES}
 
 
+def describe_failure(error):
+    traceback.print_tb(error.__traceback__)
+    return str(error) if isinstance(error, snapshot.SaveError) else snapshot.explain(error)
+
+
+def respond(start_response, status, document):
+    start_response(status, [("Content-Type", "application/json")])
+    return [json.dumps(document).encode()]
+
+
 class Persistence:
-    """Wraps the server's application. Other clients are refused while it restores or saves."""
+    """Wraps the server's application. Clients are refused while it restores or saves."""
 
     def __init__(self, application):
         self.application = application
         self.changed = threading.Condition()
+        # Held while the files change. An action can outlast the command that asked for it.
+        self.files = threading.Lock()
         self.phase = "restoring"
         self.writes = 0
-        self.regions = {}
         self.risks = set()
-        self.has_acls = False
         self.start = None
+        self.must_save = False
         signal.signal(signal.SIGTERM, lambda *_: threading.Thread(target=self.stop).start())
         threading.Thread(target=self.restore, daemon=True).start()
 
     def restore(self):
-        while True:
-            with socket.socket() as probe:
-                if probe.connect_ex(("127.0.0.1", 5000)) == 0:
-                    break
-            time.sleep(0.02)
         try:
-            self.start = {"wasUsed": snapshot.restore()}
-        except OSError:
-            traceback.print_exc()
+            was_used, self.must_save = snapshot.restore()
+        except Exception as error:
+            print(f"The data was not restored: {describe_failure(error)}", flush=True)
             os._exit(1)
+        self.start = {"wasUsed": was_used}
         self.phase = "serving"
 
     def stop(self):
@@ -58,48 +71,59 @@ class Persistence:
             self.phase = "saving"
             self.changed.wait_for(lambda: self.writes == 0, timeout=5)
         try:
-            regions = {service: list(all) for service, all in self.regions.items()}
-            snapshot.save(regions, self.has_acls, DATA in self.risks, self.risks & {VALUES})
-        except Exception as error:  # The message could quote the data.
-            print(f"The data was not saved: {type(error).__name__}", flush=True)
-            traceback.print_tb(error.__traceback__)
+            with self.files:
+                snapshot.save(self.must_save or DATA in self.risks, self.risks & {VALUES})
+                os._exit(0)
+        except Exception as error:
+            # The command that sent the signal looks for these words.
+            print(f"The data was not saved: {describe_failure(error)}", flush=True)
             self.phase = "serving"
-            return
-        os._exit(0)
 
     def find_risk(self, environ):
         """Returns what a request can change. One without a signature is for S3."""
         query = unquote(environ.get("QUERY_STRING", ""))
         match = CREDENTIAL.search(environ.get("HTTP_AUTHORIZATION", query))
-        key, region, service = match.groups() if match else ("", "", "s3")
-        self.regions.setdefault(service, set()).add(region)
-        self.has_acls |= "HTTP_X_AMZ_ACL" in environ or "acl" in query.lower() or not match
+        key, service = match.groups() if match else ("", "s3")
         method, operation = environ["REQUEST_METHOD"], environ.get("HTTP_X_AMZ_TARGET", "").split(".")[-1]
-        if self.phase != "serving" or method in ["GET", "HEAD", "OPTIONS"] or READ.match(operation):
+        # A deployment, which signs with the account ID, creates its resources again.
+        if method in ["GET", "HEAD", "OPTIONS"] or READ.match(operation) or key == os.environ["MOTO_ACCOUNT_ID"]:
             return None
-        # A deployment creates its resources again, but a snapshot must not bring back what it deleted.
-        if key == os.environ["MOTO_ACCOUNT_ID"]:
-            return DATA if method == "DELETE" or operation == "DeleteTable" else None
         return RISKS.get(service)
+
+    def change_store(self, action, environ, start_response):
+        try:
+            identity = {**json.load(get_input_stream(environ)), "account": os.environ["MOTO_ACCOUNT_ID"]}
+            with self.files:
+                return respond(start_response, "202 Accepted", action(identity))
+        except Exception as error:
+            return respond(start_response, "202 Accepted", {"failure": describe_failure(error)})
+
+    def record_risk(self, risk):
+        if risk in self.risks:
+            return
+        self.risks.add(risk)
+        try:
+            snapshot.append_line(snapshot.AT_RISK, risk)
+        except OSError as error:  # The request can succeed, and a later save reports the disk.
+            print(f"Unsaved changes were not recorded: {describe_failure(error)}", flush=True)
 
     def __call__(self, environ, start_response):
         path = environ.get("PATH_INFO", "")
-        if path.startswith("/moto-api/") and path != START_PATH:
-            return self.application(environ, start_response)
         with self.changed:
-            if self.phase != "serving" and (path == START_PATH or environ.get("REMOTE_ADDR") != "127.0.0.1"):
+            if self.phase != "serving":
                 start_response("503 Service Unavailable", [])
                 return []
             if path == START_PATH:
                 start, self.start = self.start, None
-                start_response("202 Accepted", [("Content-Type", "application/json")])
-                return [json.dumps(start and {**start, "lost": snapshot.take_losses()}).encode()]
-            risk = self.find_risk(environ)
-            if risk and risk not in self.risks:
-                snapshot.append_line(snapshot.AT_RISK, risk)
-                self.risks.add(risk)
+                return respond(start_response, "202 Accepted", start and {**start, "lost": snapshot.take_losses()})
+            risk = None if path.startswith("/moto-api/") else self.find_risk(environ)
+            if risk:
+                self.record_risk(risk)
             self.writes += bool(risk)
         try:
+            # A web page cannot send this method without the server's consent.
+            if path in STORE_ACTIONS and environ["REQUEST_METHOD"] == "PUT":
+                return self.change_store(STORE_ACTIONS[path], environ, start_response)
             return self.application(environ, start_response)
         finally:
             with self.changed:

@@ -1,49 +1,36 @@
-"""Saves the objects and table items of moto's server in a directory, and restores them.
+"""Keeps each bucket and table of moto's server in a file, from which a later server restores it.
 
-It uses only the AWS APIs of the server. Secrets, parameters and messages are never written.
+A file is a ZIP archive with `definition.json`, one line of `records.jsonl` for each object or item,
+and the body of each object. Secrets, parameters and messages are never written.
 """
 
-import base64
+import hashlib
 import json
 import os
 import shutil
 import time
+import zipfile
 from pathlib import Path
-from urllib.parse import urlencode
 
-import boto3
-from botocore.config import Config
-from botocore.exceptions import ClientError
+import replay
+from stores import KINDS, decode_value, encode_value, list_backends
 
 ROOT = Path("/overcast-cfn/data")
-# A snapshot is written under the first name, and is complete under the other two.
-PARTIAL, COMPLETE, CURRENT = ROOT / "partial", ROOT / "complete", ROOT / "current"
+STORES = ROOT / "stores"
+# A store on its way to or from a volume of its own.
+TRANSFER = ROOT / "data.zip"
 # Lists what is lost if the server ends now.
 AT_RISK = ROOT / "at-risk"
 # Lists what was lost, until a command has asked for it.
 LOST = ROOT / "lost"
+# Version 0.9.0 wrote all data under the first name, and renamed it to the second and the third.
+OLD_PARTIAL, OLD_COMPLETE, OLD_CURRENT = ROOT / "partial", ROOT / "complete", ROOT / "current"
 
-OBJECT_MEMBERS = ["CacheControl", "ContentDisposition", "ContentEncoding", "ContentLanguage", "ContentType", "Metadata"]
-INDEX_MEMBERS = ["IndexName", "KeySchema", "Projection"]
-MESSAGE_COUNTS = [f"ApproximateNumberOfMessages{kind}" for kind in ["", "NotVisible", "Delayed"]]
-
-
-def create_client(service, region):
-    return boto3.Session(os.environ["MOTO_ACCOUNT_ID"], "none").client(
-        service,
-        region,
-        endpoint_url="http://127.0.0.1:5000",
-        config=Config(proxies={}, read_timeout=300),
-    )
+MAX_NAMES = 20
 
 
-def paginate(client, operation, member, **request):
-    for page in client.get_paginator(operation).paginate(**request):
-        yield from page.get(member, [])
-
-
-def pick(value, members):
-    return {name: value[name] for name in members if name in value}
+class SaveError(Exception):
+    """Names what was not saved. It quotes no data except keys."""
 
 
 def append_line(path, text):
@@ -52,145 +39,170 @@ def append_line(path, text):
 
 
 def read_lines(path):
-    return path.read_text().splitlines() if path.exists() else []
+    return path.read_text().split("\n")[:-1] if path.exists() else []
 
 
-def export_tables(region):
-    client = create_client("dynamodb", region)
-    for name in paginate(client, "list_tables", "TableNames"):
-        table = client.describe_table(TableName=name)["Table"]
-        request = pick(table, ["TableName", "KeySchema", "AttributeDefinitions", "StreamSpecification"])
-        for kind in ["GlobalSecondaryIndexes", "LocalSecondaryIndexes"]:
-            if table.get(kind):
-                request[kind] = [pick(index, INDEX_MEMBERS) for index in table[kind]]
-        yield "dynamodb", region, "create_table", {**request, "BillingMode": "PAY_PER_REQUEST"}
-        puts = [{"PutRequest": {"Item": item}} for item in paginate(client, "scan", "Items", TableName=name)]
-        for start in range(0, len(puts), 25):
-            yield "dynamodb", region, "batch_write_item", {"RequestItems": {name: puts[start : start + 25]}}
+def explain(error):
+    """The message of any other error could quote the data."""
+    return getattr(error, "strerror", None) or type(error).__name__
 
 
-def read_setting(read, bucket, member):
+def shorten(names):
+    return names if len(names) <= MAX_NAMES else [*names[:MAX_NAMES], f"{len(names) - MAX_NAMES} more records"]
+
+
+def to_label(identity):
+    return f"{identity['kind']} {identity['name']}"
+
+
+def to_path(identity):
+    place = "" if identity["kind"] == "bucket" else f"{identity['account']} {identity['region']}"
+    return STORES / f"{hashlib.sha256(f'{to_label(identity)} {place}'.encode()).hexdigest()[:32]}.zip"
+
+
+def find_store(identity):
+    return next((one for one in KINDS[identity["kind"]].list_all() if to_path(one.identity) == to_path(identity)), None)
+
+
+def write_store(store, path):
+    """Replaces the file, or leaves it as it was. Returns the names of the records that it lacks."""
+    failures, lines, partial = [], [], path.with_suffix(".partial")
+    path.parent.mkdir(exist_ok=True)
     try:
-        return pick(read(Bucket=bucket), [member])
-    except ClientError as error:
-        if error.response["ResponseMetadata"]["HTTPStatusCode"] != 404:
-            raise
-        return {}
+        with partial.open("wb") as file:
+            with zipfile.ZipFile(file, "w") as archive:
+                archive.writestr("definition.json", json.dumps(store.describe(), default=encode_value))
+                for number, model in enumerate(store.list_records()):
+                    try:
+                        record, body = store.encode(model)
+                        line = json.dumps({**record, "body": body is not None and str(number)}, default=encode_value)
+                    except Exception as error:
+                        failures.append(f"{store.name(store.identify(model))} ({explain(error)})")
+                        continue
+                    if body is not None:
+                        archive.writestr(str(number), body)
+                    lines.append(f"{line}\n")
+                archive.writestr("records.jsonl", "".join(lines))
+            file.flush()
+            os.fsync(file.fileno())
+        partial.replace(path)
+    finally:
+        partial.unlink(missing_ok=True)
+    return failures
 
 
-def export_bucket(client, name, region, has_acls, lost):
-    location = {} if region == "us-east-1" else {"CreateBucketConfiguration": {"LocationConstraint": region}}
-    yield "create_bucket", location
-    if versioning := read_setting(client.get_bucket_versioning, name, "Status"):
-        lost.append(f"any earlier versions of the objects in bucket {name}")
-        yield "put_bucket_versioning", {"VersioningConfiguration": versioning}
-    for listed in paginate(client, "list_objects_v2", "Contents", Bucket=name):
-        key = pick(listed, ["Key"])
-        found = client.get_object(Bucket=name, **key)
-        request = {**key, **pick(found, [*OBJECT_MEMBERS, "Body"])}
-        if found.get("TagCount"):
-            tags = client.get_object_tagging(Bucket=name, **key)["TagSet"]
-            request["Tagging"] = urlencode({tag["Key"]: tag["Value"] for tag in tags})
-        if has_acls and "/AllUsers" in str(client.get_object_acl(Bucket=name, **key)["Grants"]):
-            request["ACL"] = "public-read"
-        yield "put_object", request
-    if cors := read_setting(client.get_bucket_cors, name, "CORSRules"):
-        yield "put_bucket_cors", {"CORSConfiguration": cors}
-    if policy := read_setting(client.get_bucket_policy, name, "Policy"):
-        yield "put_bucket_policy", policy
+def read_store(path, identity=None):
+    """Adds a file's records to its own store, or to another. Returns the names of those that it could not add."""
+    failures, label = [], to_label(identity) if identity else "a bucket or table"
+    try:
+        with zipfile.ZipFile(path) as archive:
+            definition = {**json.loads(archive.read("definition.json"), object_hook=decode_value), **(identity or {})}
+            label = to_label(definition)
+            store = KINDS[definition["kind"]].open(definition)
+            for line in archive.open("records.jsonl"):
+                name = f"a record of {label}"
+                try:
+                    record = json.loads(line, object_hook=decode_value)
+                    name = store.name(record)
+                    store.put(record, archive.read(record["body"]) if record["body"] else None)
+                except Exception as error:
+                    failures.append(f"{name} ({'its key does not fit' if type(error) is KeyError else explain(error)})")
+    except Exception as error:
+        failures.append(f"the contents of {label} ({explain(error)})")
+    return shorten(failures)
 
 
-def export_calls(regions, has_acls, lost):
-    """Yields the calls that create the data again."""
-    for region in regions.get("dynamodb", []):
-        yield from export_tables(region)
-    if "s3" not in regions:
-        return
-    client = create_client("s3", "us-east-1")
-    for name in [bucket["Name"] for bucket in client.list_buckets()["Buckets"]]:
-        region = client.get_bucket_location(Bucket=name)["LocationConstraint"] or "us-east-1"
+def list_stores():
+    return [store for kind in KINDS.values() for store in kind.list_all()]
+
+
+def save_stores():
+    """Saves whatever it can, and then raises SaveError for the rest."""
+    failures, stores = [], list_stores()
+    for store in stores:
         try:
-            for operation, request in export_bucket(client, name, region, has_acls, lost):
-                yield "s3", region, operation, {"Bucket": name, **request}
-        except ClientError as error:  # An archived object, or a policy that denies reading.
-            lost.append(f"some objects of bucket {name} ({error.response['Error']['Code']})")
+            failures += write_store(store, to_path(store.identity))
+        except Exception as error:
+            failures.append(f"{to_label(store.identity)} ({explain(error)})")
+    for path in set(STORES.glob("*")) - {to_path(store.identity) for store in stores}:
+        path.unlink()
+    if failures:
+        raise SaveError("; ".join(shorten(failures)))
+    os.sync()
+    if OLD_CURRENT.exists():
+        shutil.rmtree(OLD_CURRENT.rename(OLD_PARTIAL))
 
 
-def list_messages(region):
-    client = create_client("sqs", region)
-    for url in paginate(client, "list_queues", "QueueUrls"):
-        counts = client.get_queue_attributes(QueueUrl=url, AttributeNames=MESSAGE_COUNTS)["Attributes"]
-        if count := sum(map(int, counts.values())):
-            yield f"{count} message{'s' if count > 1 else ''} of queue {url.split('/')[-1]}"
+def list_messages():
+    for queue in [queue for backend in list_backends("sqs") for queue in list(backend.queues.values())]:
+        if count := len(queue._messages):
+            yield f"{count} message{'s' if count > 1 else ''} of queue {queue.name}"
 
 
-def save(regions, has_acls, has_changes, lost):
-    """Replaces the snapshot. If this fails or is killed, the previous one remains."""
-    lost = [*lost, *(text for region in regions.get("sqs", []) for text in list_messages(region))]
+def save(has_changes, lost):
     if has_changes:
-        PARTIAL.mkdir()
-        with (PARTIAL / "calls").open("w") as calls:
-            for number, (*call, request) in enumerate(export_calls(regions, has_acls, lost)):
-                if "Body" in request:
-                    with (PARTIAL / str(number)).open("wb") as file:
-                        shutil.copyfileobj(request.pop("Body"), file)
-                print(json.dumps([*call, request], default=encode_bytes), file=calls)
-        os.sync()
-        PARTIAL.rename(COMPLETE)
-    AT_RISK.write_text("".join(f"{text}\n" for text in lost))
-    promote()
+        save_stores()
+    uploads = shorten([name for store in list_stores() for name in store.list_unsaved()])
+    AT_RISK.write_text("".join(f"{text}\n" for text in [*lost, *uploads, *list_messages()]))
 
 
-def promote():
-    if COMPLETE.exists():
-        if CURRENT.exists():
-            shutil.rmtree(CURRENT)
-        COMPLETE.rename(CURRENT)
-
-
-# Neither a map of attributes nor the metadata of an object has a list as a value.
-def encode_bytes(value):
-    return {"$base64": [base64.b64encode(value).decode()]}
-
-
-def decode_bytes(value):
-    return base64.b64decode(value["$base64"][0]) if isinstance(value.get("$base64"), list) else value
-
-
-def replay():
-    clients = {}
-    with (CURRENT / "calls").open() as calls:
-        for number, line in enumerate(calls):
-            service, region, operation, request = json.loads(line, object_hook=decode_bytes)
-            if (service, region) not in clients:
-                clients[service, region] = create_client(service, region)
-            call = getattr(clients[service, region], operation)
-            if operation == "put_object":
-                with (CURRENT / str(number)).open("rb") as body:
-                    call(**request, Body=body)
-            else:
-                call(**request)
+def keep_unrestored(path, failures):
+    """The next save replaces the file or directory, which still has the records."""
+    kept = ROOT / f"unrestored-{time.time_ns()}-{path.name}"
+    shutil.copytree(path, kept, copy_function=os.link) if path.is_dir() else os.link(path, kept)
+    append_line(LOST, f"{'; '.join(shorten(failures))}, which its volume keeps in {kept.name}")
 
 
 def restore():
-    """Returns whether a server has used the directory before."""
+    """Returns whether a server has used the directory before, and whether the next stop must save."""
     was_used = AT_RISK.exists()
     for text in read_lines(AT_RISK):
         append_line(LOST, text)
     AT_RISK.write_text("")
-    if PARTIAL.exists():
-        shutil.rmtree(PARTIAL)
-    promote()
-    try:
-        if CURRENT.exists():
-            replay()
-    except Exception as error:  # The message could quote the data.
-        kept = CURRENT.rename(ROOT / f"unrestored-{int(time.time())}")
-        append_line(LOST, f"some objects or table items ({type(error).__name__}; its volume keeps them in {kept.name})")
-    return was_used
+    for path in [TRANSFER, *ROOT.glob("*.partial"), *STORES.glob("*.partial")]:
+        path.unlink(missing_ok=True)
+    for path in [OLD_PARTIAL, *([OLD_CURRENT] if OLD_COMPLETE.exists() else [])]:
+        shutil.rmtree(path, ignore_errors=True)
+    if OLD_COMPLETE.exists():
+        OLD_COMPLETE.rename(OLD_CURRENT)
+    results = [(OLD_CURRENT, replay.read_calls(OLD_CURRENT, explain))] if OLD_CURRENT.exists() else []
+    results += [(path, read_store(path)) for path in sorted(STORES.glob("*.zip"))]
+    damaged = [(path, failures) for path, failures in results if failures]
+    for path, failures in damaged:
+        keep_unrestored(path, failures)
+    return was_used, bool(damaged)
 
 
 def take_losses():
     losses = read_lines(LOST)
     LOST.unlink(missing_ok=True)
     return losses
+
+
+def export_store(identity):
+    """Writes TRANSFER, unless the store is empty."""
+    store = find_store(identity)
+    if store is None or not store.list_records():
+        return {"isEmpty": True}
+    if failures := write_store(store, TRANSFER):
+        raise SaveError("; ".join(shorten(failures)))
+    return {"isEmpty": False}
+
+
+def import_store(identity):
+    """Reads TRANSFER, and saves the result, so that a kill does not lose it."""
+    lost = read_store(TRANSFER, identity)
+    TRANSFER.unlink()
+    lost += write_store(find_store(identity), to_path(identity))
+    return {"lost": lost}
+
+
+def remove_store(identity):
+    """Also removes what was saved, so that no later server brings it back."""
+    if store := find_store(identity):
+        store.remove()
+    for path in [TRANSFER, to_path(identity)]:
+        path.unlink(missing_ok=True)
+    if OLD_CURRENT.exists():
+        save_stores()
+    return {}

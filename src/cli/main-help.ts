@@ -6,7 +6,10 @@ export const COMMANDS = {
   stop: ['[stacks...]', 'Stop the containers of stacks, and keep their data'],
   rollback: ['[stack]', 'Roll back a stack that failed with --disable-rollback'],
   'continue-rollback': ['[stack]', 'Continue a failed update rollback'],
-  'restore-data': ['<volume> [resource]', 'Give a kept volume back to a database or file system'],
+  'restore-data': [
+    '<volume> [resource]',
+    'Give a kept volume back to a resource, such as a database',
+  ],
   diff: ['[target] [stacks...]', 'Show the changes that a deployment would make'],
   validate: ['[target] [stacks...]', 'Check a template without deploying it'],
   destroy: ['[stacks...]', 'Delete stacks, like cdk destroy'],

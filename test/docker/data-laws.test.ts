@@ -9,7 +9,6 @@ import { MOTO_IMAGE } from '../../src/runtime/backing/aws/moto.ts';
 import { listSeeds } from '../support/seeds.ts';
 import {
   buildTemplate,
-  type Cli,
   createCli,
   createDockerCli,
   KEEP_RUNNING,
@@ -17,10 +16,10 @@ import {
 } from './docker-cli.ts';
 import { addTaskRole, connectToEmulator, restartDaemon, STORES } from './restarts.ts';
 import { buildStandIn } from './stand-ins.ts';
+import { listRestoreCommands, succeed } from './store-project.ts';
 
 const CLIENT = 'registry.invalid/data-client:1';
 const DEPLOY = 'deploy web.yml --runtime docker';
-const RESTORE = /overcast-cfn\S* (restore-data [\w-]+)/g;
 
 interface Version {
   readonly isEncrypted?: boolean;
@@ -49,14 +48,6 @@ function buildVersion({ isEncrypted = false, suffix = '', crashes, lacksData }: 
     'Family: web',
     `$&\n      Volumes: [{ Name: files, EFSVolumeConfiguration: { FilesystemId: !Ref Files${suffix} } }]`,
   );
-}
-
-async function succeed(cli: Cli, args: string, input = '') {
-  const { child, ended } = cli.begin(args);
-  child.stdin?.end(input);
-  const output = await ended;
-  assert.equal(output.code, 0, output.stdout + output.stderr);
-  return output;
 }
 
 function createProject(t: TestContext) {
@@ -139,8 +130,7 @@ describe('local data', () => {
         .flat();
       const restore = async (printed: string) => {
         let next = '';
-        for (const [, command = ''] of printed.matchAll(RESTORE))
-          next += (await run(command)).stderr;
+        for (const command of listRestoreCommands(printed)) next += (await run(command)).stderr;
         await deploy();
         return next;
       };

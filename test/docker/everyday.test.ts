@@ -94,6 +94,16 @@ test('a stopped stack has no containers, stays stopped, and resumes without a fa
   assert.deepEqual([list(), list('volume ls')], [[], []]);
 });
 
+test('stop and delete say that they wait for a container that ignores SIGTERM', async (t) => {
+  const template = buildTemplate(APP, { container: 'StopTimeout: 12' });
+  const { cli, deploy } = await createProject(t, template);
+  cli.write('app/start.sh', 'sleep 600');
+  for (const command of ['stop', 'delete web']) {
+    await deploy();
+    assert.match((await cli.run(command)).stderr, /Waiting for a task of web to stop/, command);
+  }
+});
+
 test('an App Runner service resumes at its URL', async (t) => {
   const { cli, list, deploy } = await createProject(
     t,

@@ -20,6 +20,7 @@ export {
   type TestServer,
 } from './container-entries.ts';
 export { type DeclaredContainer, listContainerDefinitions, listContainers } from './containers.ts';
+export { containsWord } from './contains-word.ts';
 export { addMarkedColor, escapeControlCharacters } from './control-characters.ts';
 export { computeDigest } from './digest.ts';
 export { isDotenvFile } from './dotenv-file.ts';
@@ -213,3 +214,4 @@ export {
 export { scaleTimeout } from './timeout-factor.ts';
 export type { UserErrorCode, UserErrorDetails } from './user-error.ts';
 export { computeEditDistance, isMisspelling, suggestName, UserError } from './user-error.ts';
+export { REMINDER_MS, reportWait, SILENT_WAIT_MS } from './waits.ts';

@@ -8,7 +8,7 @@ const STATE_PATHS = [
   /^(records|results)(\/[\w-]+\.json)?$/,
   /^objects(\/[\da-f]{64}){0,2}$/,
   /^backups(\/(incomplete|format-\d+-\w+)(\/.*)?)?$/,
-  /^tls(\/ca\.(pem|key))?$/,
+  /^tls(\/(ca|public)\.(pem|key))?$/,
 ];
 const TEMPORARY_SUFFIX = /(\.\d+)?\.tmp$/;
 

@@ -4,6 +4,7 @@ import type { TaskId } from '../../base/common/index.ts';
 import {
   type EpochMs,
   findErrorLines,
+  REMINDER_MS,
   SECOND_MS,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
@@ -13,12 +14,12 @@ import { getsRequests } from '../../runtime/containers/state.ts';
 import { getAccount, type World } from '../../runtime/world/index.ts';
 import { listLocalSites, toSiteUrl } from '../outcomes/local-listeners.ts';
 import { listStackServices } from '../outcomes/stack-services.ts';
+import { createSlowStepNotes } from './slow-steps.ts';
 import { describeUnhealthy, getAllowedMs, readStartSigns } from './start-signs.ts';
 import type { StackWaiter } from './watcher.ts';
 
 /** Most servers refuse connections for a moment, until they listen. */
 const SILENCE_MS = 5 * SECOND_MS;
-const REMINDER_MS = 30 * SECOND_MS;
 
 export interface WaitNotes {
   /** Call this between the rounds of the event loop. */
@@ -32,6 +33,7 @@ export function createWaitNotes({ world, stack, note, flush, isCutOff }: StackWa
   const printed = new Set<string>();
   const pending: Promise<void>[] = [];
   const sinceMs = world.nowMs;
+  const slowSteps = createSlowStepNotes({ world, stack, ...(note && { note }) });
   const selectNew = (texts: readonly string[]) =>
     texts.filter((text) => !printed.has(text) && printed.add(text));
   const printUrls = async (texts: readonly string[], ids: ReadonlySet<string>) => {
@@ -50,9 +52,15 @@ export function createWaitNotes({ world, stack, note, flush, isCutOff }: StackWa
         Object.values(member.resources),
       );
       const ids = new Set(resources.flatMap(({ physicalId }) => physicalId ?? []));
-      for (const text of selectNew(describeUnhealthyTasks(world, stack, ids))) note?.(text);
-      for (const [key, text] of listProblems(world, stack, sinceMs))
-        if (selectNew([key]).length > 0) note?.(text);
+      const problems = [
+        ...selectNew(describeUnhealthyTasks(world, stack, ids)),
+        ...listProblems(world, stack, sinceMs).flatMap(([key, text]) =>
+          selectNew([key]).length > 0 ? text : [],
+        ),
+      ];
+      for (const text of problems) note?.(text);
+      slowSteps.update();
+      if (problems.length > 0) slowSteps.postpone();
       const urls = isCutOff() ? [] : selectNew(describeUrls(world, stack, ids));
       if (urls.length === 0) return;
       const printing = printUrls(urls, ids);

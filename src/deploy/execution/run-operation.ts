@@ -1,4 +1,4 @@
-import { addMs } from '../../base/common/index.ts';
+import { addMs, reportWait } from '../../base/common/index.ts';
 import {
   interruptOperation,
   listActiveStacks,
@@ -54,6 +54,7 @@ export interface RunnerOptions extends WatchOptions {
   readonly volumes?: boolean;
   /** Forward container output. */
   readonly follow?: boolean;
+  readonly selectStdout?: ConnectOptions['selectStdout'];
   /** If set, custom resource functions are run, using these assets. */
   readonly functionFiles?: FunctionFiles;
   /** Replays function results in a prediction. */
@@ -159,10 +160,14 @@ export function createRunner(
       known,
       save,
       progress: { ...(note && { note }), ...(output && options.follow && { output }) },
+      selectStdout: options.selectStdout,
     };
   };
-  const open = (session: Session) =>
-    requireBackend(backends, session.world.kind).open(toOptions(session));
+  const open = (session: Session) => {
+    const backend = requireBackend(backends, session.world.kind);
+    const opened = backend.open(toOptions(session));
+    return backend.server ? reportWait(progress, `the ${backend.server.name}`, opened) : opened;
+  };
   const createContext = async (session: Session): Promise<RunContext> => {
     const { world, registry } = session;
     const pending = opening.get(world) ?? open(session);

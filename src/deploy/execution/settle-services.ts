@@ -55,6 +55,7 @@ export interface SettleOutcome {
 }
 
 const BUSY_POLL_MS = 50;
+const IDLE_POLL_MS = 1_000;
 
 /** Deploys changed images, and waits for all services, including nested ones, as a newly invoked handler would. */
 export async function settleServices(
@@ -112,7 +113,7 @@ export async function settleServices(
     ((service.dueMs ?? Infinity) <= world.nowMs ||
       service.instances.some(({ status }) => status !== 'healthy'));
   // External work can finish without an event.
-  const wakeAtMs = () => (connection.isBusy() ? addMs(world.nowMs, BUSY_POLL_MS) : getDeadlineMs());
+  const wakeAtMs = () => addMs(world.nowMs, connection.isBusy() ? BUSY_POLL_MS : IDLE_POLL_MS);
   await loop.until({ ...subject, isOver, wakeAtMs });
   if (!context.isInterrupted()) await Promise.all([connection.flush?.(), notes.finish()]);
 

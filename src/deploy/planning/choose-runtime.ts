@@ -4,6 +4,7 @@ import {
   getMember,
   type JsonValue,
   listContainers,
+  reportWait,
   STACK_TYPE,
   UserError,
 } from '../../base/common/index.ts';
@@ -41,7 +42,9 @@ export async function chooseRuntime(
   if (request.scenario !== undefined && ['auto', 'simulation'].includes(request.runtime))
     return { kind: 'simulation', why: 'a scenario was specified' };
   if (request.runtime !== 'auto') {
-    const result = await requireBackend(backends, request.runtime).server?.probe?.([], true);
+    const { server } = requireBackend(backends, request.runtime);
+    const probing = server?.probe?.([], true);
+    const result = probing && (await reportWait(request, `the ${server?.name}`, probing));
     if (result?.usable !== false) return { kind: request.runtime, why: 'as requested' };
     throw new UserError('EngineUnavailable', result.why, { hint: result.hint });
   }
@@ -56,7 +59,7 @@ export async function chooseRuntime(
     if (server?.probe === undefined) continue;
     const built = server.build ? buildable.filter((image) => images.includes(image)) : [];
     const others = [...new Set(images)].filter((image) => !built.includes(image));
-    const result = await server.probe(others);
+    const result = await reportWait(request, `the ${server.name}`, server.probe(others));
     if (result.usable)
       return { kind, why: describeImages(built.length, others.length, result.why) };
     const cause = result.lacksImage

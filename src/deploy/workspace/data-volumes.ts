@@ -1,13 +1,18 @@
 import { existsSync, realpathSync } from 'node:fs';
-import { type EnvironmentKey, toEnvironmentKey } from '../../base/common/index.ts';
+import type { EnvironmentKey } from '../../base/common/index.ts';
 import type { LocalVolume } from '../../output/result/index.ts';
 import type { StoredVolume } from '../../runtime/backends/backend.ts';
-import { findOwner, listVolumes } from '../../runtime/backing/index.ts';
+import {
+  findOwner,
+  findReferringStack,
+  listVolumes,
+  STORE_KINDS,
+} from '../../runtime/backing/index.ts';
 import type { DataVolume } from '../../runtime/containers/index.ts';
-import { isUndeleted, listAllStacks, type World } from '../../runtime/world/index.ts';
+import { listAllStacks, type World } from '../../runtime/world/index.ts';
 import type { Workspace } from './workspace.ts';
 
-/** The volume of a database, cache or file system, as the state records it. */
+/** The volume of a database, cache, file system, bucket or table, as the state records it. */
 export interface RecordedVolume {
   readonly world: World;
   readonly env: EnvironmentKey;
@@ -41,33 +46,12 @@ export function listRecordedVolumes(worlds: readonly World[]): readonly Recorded
  */
 export function findVolumeUser(
   worlds: readonly World[],
-  { world, env, record, otherFolder }: ExistingVolume,
+  { env, record, otherFolder }: ExistingVolume,
   ignored: readonly string[] = [],
 ): string | undefined {
   if (otherFolder !== undefined) return `state directory ${otherFolder}`;
-  const { resource, hosts = [], server, assignedTo } = record;
-  if (assignedTo === null) return undefined;
-  const isFileSystem = resource.type === 'AWS::EFS::FileSystem';
-  const names = isFileSystem ? [resource.id] : [...hosts, ...(server?.hostnames ?? [])];
-  const toRootName = (stackId: string) => stackId.split('/')[1] ?? '';
-  const stacks = listAllStacks(worlds).filter(
-    ({ deletedAtMs, place, rootId, stackId }) =>
-      deletedAtMs === null &&
-      toEnvironmentKey(place) === env &&
-      !ignored.includes(toRootName(rootId ?? stackId)),
-  );
-  const clients = Object.values(world.docker[env]?.tasks ?? {})
-    .filter(({ dependencies }) => names.some((name) => dependencies?.provided.includes(name)))
-    .map(({ owner }) => owner.stackName);
-  const user = stacks.find(({ stackName, resources }) => {
-    const text = JSON.stringify(
-      Object.values(resources)
-        .filter(isUndeleted)
-        .map(({ properties }) => properties),
-    ).toLowerCase();
-    return clients.includes(stackName) || names.some((name) => text.includes(name));
-  });
-  return user && `stack ${user.stackName}`;
+  const user = findReferringStack(worlds, env, record, ignored);
+  return user && `stack ${user}`;
 }
 
 export interface ExistingVolume extends RecordedVolume {
@@ -88,7 +72,7 @@ export async function findExistingVolumes(
   const lists = [...new Set(volumes.map(({ world }) => world))].map(async (world) => {
     const all = await backends
       .find(({ kind }) => kind === world.kind)
-      ?.server?.listVolumes?.(world);
+      ?.server?.listVolumes?.(world, stateDir);
     return volumes.flatMap((volume) => {
       const stored = volume.world === world && all?.find(({ key }) => key === volume.key);
       if (!stored) return [];
@@ -106,6 +90,8 @@ export function toLocalVolume({
   logicalId,
   record,
 }: ExistingVolume): LocalVolume {
-  const { name, sizeBytes } = stored;
-  return { name, stackName, logicalId, type: record.resource.type, sizeBytes };
+  const { type } = record.resource;
+  // The emulator has the data of such a volume.
+  const sizeBytes = STORE_KINDS.has(type) && !record.hasFile ? null : stored.sizeBytes;
+  return { name: stored.name, stackName, logicalId, type, sizeBytes };
 }

@@ -7,6 +7,7 @@ import {
   toEnvironmentKey,
 } from '../../base/common/index.ts';
 import { hasFinalSnapshot } from '../../cloudformation/engine/index.ts';
+import { createRunner } from '../../deploy/execution/run-operation.ts';
 import type { ResolvedDelete } from '../../deploy/requests/index.ts';
 import { resolveEnvironment } from '../../deploy/targets/targets.ts';
 import {
@@ -21,6 +22,7 @@ import type { Transaction } from '../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { describeVolume, type LocalVolume } from '../../output/result/index.ts';
+import { forgetVolume } from '../../runtime/backing/index.ts';
 import { listAllStacks, type World } from '../../runtime/world/index.ts';
 
 /** A stack that exists or existed. */
@@ -98,12 +100,29 @@ export async function removeKeptVolumes(
       if (obstacle !== undefined) continue;
       removed.push(toLocalVolume(volume));
     }
-    delete world.docker[env]?.dataVolumes?.[key];
+    forgetVolume(world, env, key);
     tx.session(world.kind).save();
   }
+  await purgeEmulators(tx, { ...(note && { note }) });
   if (existing.length === 0 && deleted.length > 0)
     note?.(`No data is kept for ${deleted.map(({ stackName }) => stackName).join(', ')}`);
   return removed;
+}
+
+/** An emulator that other stacks use still has the objects and items of the removed volumes. */
+async function purgeEmulators(
+  tx: Transaction,
+  progress: Pick<ResolvedDelete, 'note'>,
+): Promise<void> {
+  const { emulators = {} } = tx.worlds.find(({ kind }) => kind === 'docker') ?? {};
+  const entries = Object.values(emulators).flatMap(({ created }) => Object.values(created));
+  if (entries.every(({ volume }) => volume !== null)) return;
+  const runner = createRunner(tx, { volumes: true }, { hidden: {}, secrets: {} }, progress);
+  try {
+    await (await runner.connect(tx.session('docker'))).flush?.();
+  } finally {
+    await runner.close();
+  }
 }
 
 export function hasVolumes(worlds: readonly World[], owner: VolumeOwner): boolean {

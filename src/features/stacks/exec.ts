@@ -19,7 +19,7 @@ export async function runExec(workspace: Workspace, request: ExecRequest): Promi
   const { target, command, streams } = request;
   const selection = await openSelection(workspace, request, target);
   const subject = selectSubject(selection, target);
-  const engines = createEngines(workspace);
+  const engines = createEngines(workspace, request);
   const access = await engines.open(subject.world);
   if (subject.kind === 'database') {
     const server = await findRunningServer(engines, subject);

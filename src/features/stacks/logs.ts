@@ -46,7 +46,7 @@ export async function queryLogs(
 ): Promise<Listing> {
   validateTail(tail);
   const selection = await openSelection(workspace, options, target);
-  const engines = createEngines(workspace);
+  const engines = createEngines(workspace, options);
   await requireServer(engines, selection);
   const sources = listSources(selection, container);
   const lines = (await Promise.all(sources.map((one) => readSource(engines, one, tail)))).flat();
@@ -135,7 +135,7 @@ export async function runFollowLogs(workspace: Workspace, request: FollowRequest
   const { target, container, signal, onLine } = request;
   validateTail(request.tail);
   const initial = await openSelection(workspace, request, target);
-  const engines = createEngines(workspace);
+  const engines = createEngines(workspace, request);
   const { kind, subjects } = initial;
   const name = target ?? 'the stack';
   await requireServer(engines, initial);

@@ -1,4 +1,4 @@
-// `restore-data`: gives a kept volume to a database, cache or file system of a stack.
+// `restore-data`: gives a kept volume to a database, cache, file system, bucket or table of a stack.
 
 import { toEnvironmentKey, UserError } from '../../base/common/index.ts';
 import type { ResourceReference } from '../../base/events/index.ts';
@@ -14,7 +14,12 @@ import {
 import { runTransaction, type Transaction } from '../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { LocalVolume } from '../../output/result/index.ts';
-import { assignVolume, describeServer, mergeAccounts } from '../../runtime/backing/index.ts';
+import {
+  assignVolume,
+  describeServer,
+  mergeAccounts,
+  STORE_KINDS,
+} from '../../runtime/backing/index.ts';
 import { isUndeleted, listAllStacks, type World } from '../../runtime/world/index.ts';
 
 interface Receiver {
@@ -66,7 +71,9 @@ function selectVolume(
     throw new UserError('InvalidOption', `This state directory has no Docker volume ${name}`, {
       hint,
     });
-  const user = volume.isKept ? findVolumeUser(worlds, volume) : volume.logicalId;
+  // The name of a bucket or table can be any word of its former stack.
+  const ignored = STORE_KINDS.has(volume.record.resource.type) ? [volume.stackName ?? ''] : [];
+  const user = volume.isKept ? findVolumeUser(worlds, volume, ignored) : volume.logicalId;
   if (user === undefined) return volume;
   throw new UserError('NotAvailable', `Cannot restore volume ${name}, because ${user} uses it`, {
     hint,
@@ -103,14 +110,15 @@ function selectReceiver(
   );
 }
 
-/** Lists the file systems, or the servers with the engine that wrote the data. */
+/** Lists the resources of the same kind, or the servers with the engine that wrote the data. */
 function listReceivers(
   worlds: readonly World[],
   { world, env, record }: ExistingVolume,
 ): readonly Receiver[] {
   const store = mergeAccounts({ world, worlds }, env).account.other;
+  const toKind = ({ type }: ResourceReference): string => STORE_KINDS.get(type) ?? type;
   const fits = (resource: ResourceReference): boolean => {
-    if (record.image === undefined) return resource.type === record.resource.type;
+    if (record.image === undefined) return toKind(resource) === toKind(record.resource);
     const server = describeServer(store, resource);
     return (
       typeof server !== 'string' &&

@@ -1,4 +1,4 @@
-import { UserError } from '../../base/common/index.ts';
+import { reportWait, UserError } from '../../base/common/index.ts';
 import type { ReadOptions } from '../../deploy/requests/index.ts';
 import { openLive } from '../../deploy/workspace/live-reader.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
@@ -17,12 +17,20 @@ export interface Engines {
   open(world: World): Promise<ContainerAccess | undefined>;
 }
 
-export function createEngines({ backends, stateDir }: Workspace): Engines {
+export function createEngines(
+  { backends, stateDir }: Workspace,
+  progress: Pick<ReadOptions, 'note'>,
+): Engines {
   const opened = new Map<World['kind'], Promise<ContainerAccess> | undefined>();
   return {
     async open(world) {
       const { server } = backends.find(({ kind }) => kind === world.kind) ?? {};
-      if (!opened.has(world.kind)) opened.set(world.kind, server?.openContainers(world, stateDir));
+      if (!opened.has(world.kind))
+        opened.set(
+          world.kind,
+          server &&
+            reportWait(progress, `the ${server.name}`, server.openContainers(world, stateDir)),
+        );
       return opened.get(world.kind);
     },
   };

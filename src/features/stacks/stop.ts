@@ -3,14 +3,18 @@
 import { type EnvironmentKey, toEnvironmentKey, UserError } from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { keepLastTasks } from '../../deploy/containers/outdated-services.ts';
+import { createSlowStepNotes } from '../../deploy/containers/slow-steps.ts';
 import { isAtRest } from '../../deploy/containers/watcher.ts';
 import { createRunner } from '../../deploy/execution/run-operation.ts';
 import { DEFAULTS, type Listing, type StopRequest } from '../../deploy/requests/index.ts';
 import { listLiveStacks, openReader, requireStack } from '../../deploy/workspace/reader.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
-import { createStepContext } from '../../runtime/backends/containers/connection.ts';
-import { haltTask } from '../../runtime/containers/index.ts';
+import {
+  createStepContext,
+  toStateIdentity,
+} from '../../runtime/backends/containers/connection.ts';
+import { haltTask, toBackingName } from '../../runtime/containers/index.ts';
 import { setStackStopped, type World } from '../../runtime/world/index.ts';
 
 export function runStop(workspace: Workspace, request: StopRequest): Promise<Listing> {
@@ -26,7 +30,11 @@ export function runStop(workspace: Workspace, request: StopRequest): Promise<Lis
     const runner = createRunner(tx, { runtime: 'docker' }, { hidden: {}, secrets: {} }, { note });
     try {
       const waiter = await runner.createWaiter(session, first);
-      await waiter.until(() => stacks.every((stack) => isAtRest(world, stack)));
+      const steps = stacks.map((stack) => createSlowStepNotes({ world, stack, note }));
+      await waiter.until(() => {
+        for (const step of steps) step.update();
+        return stacks.every((stack) => isAtRest(world, stack));
+      });
       await waiter.flush();
       session.commit();
     } finally {
@@ -36,9 +44,19 @@ export function runStop(workspace: Workspace, request: StopRequest): Promise<Lis
       throw new UserError('EngineUnavailable', `Lost the Docker daemon: ${runner.lost}`, {
         hint: 'Start Docker, and run the command again.',
       });
-    if (Object.values(world.emulators ?? {}).some((one) => !one.endpoint && !one.savesData))
+    const emulators = Object.entries(world.emulators ?? {});
+    for (const [key, { saveFailure }] of emulators)
+      if (saveFailure !== undefined)
+        throw createSaveError(saveFailure, toBackingName(toStateIdentity(world, ''), key));
+    if (emulators.some(([, { endpoint, savesData }]) => !endpoint && savesData === false))
       note('The AWS emulator keeps running, because this one cannot save its data');
     return { items: stacks.map(({ stackName }) => ({ StackName: stackName })) };
+  });
+}
+
+function createSaveError(reason: string, container: string): UserError {
+  return new UserError('NotAvailable', `The AWS emulator did not save its data: ${reason}`, {
+    hint: `Remove the cause, such as a full disk, and run this command again. While the emulator runs, it still has the data. To give up what it has not saved, run "docker rm -f ${container}".`,
   });
 }
 

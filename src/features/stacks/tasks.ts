@@ -18,7 +18,7 @@ export async function queryTasks(
   name?: string,
 ): Promise<Listing> {
   const { kind, subjects } = await openSelection(workspace, options, name);
-  const engines = createEngines(workspace);
+  const engines = createEngines(workspace, options);
   const describe = async (subject: Subject): Promise<readonly JsonObject[]> => {
     const service = { service: subject.label };
     if (subject.kind === 'service')

@@ -5,7 +5,7 @@ import type { Store } from '../../base/store/index.ts';
 import type { CompiledTemplate } from '../../input/language/index.ts';
 import type { ClusterLocation } from '../../output/result/index.ts';
 import type { WarmUp } from '../backing/index.ts';
-import type { CommandStreams } from '../containers/index.ts';
+import type { CommandStreams, DriverContext } from '../containers/index.ts';
 import type { BuildResult, ImageBuild, ImageHolders, OrphanedContainer } from '../docker/index.ts';
 import type { Inbox } from '../loop/inbox.ts';
 import type { Controller } from '../loop/loop.ts';
@@ -91,7 +91,7 @@ export interface Backend extends RuntimeTraits {
      *
      * @throws UserError `EngineUnavailable`
      */
-    listVolumes?(world: World): Promise<readonly StoredVolume[]>;
+    listVolumes?(world: World, stateDir: string): Promise<readonly StoredVolume[]>;
     /** Lists, and optionally removes, objects that this tool created and no stack owns. */
     cleanUp(options: CleanupOptions): Promise<readonly OrphanedContainer[]>;
   };
@@ -137,6 +137,7 @@ export interface ConnectOptions {
   readonly inbox: Inbox;
   readonly known: SensitiveValues;
   readonly progress: Pick<Progress, 'note' | 'output'>;
+  readonly selectStdout?: DriverContext['selectStdout'];
   save(): void;
 }
 
@@ -180,8 +181,8 @@ export interface StoredVolume {
   readonly key: string;
   readonly name: string;
   readonly sizeBytes: number | null;
-  /** The state directory that created it. A copy of a directory has the same ID. */
-  readonly folder: string | undefined;
+  /** In a cluster, the state directory that created it. A copy of a directory has the same ID. */
+  readonly folder?: string | undefined;
   /** Removes it without this tool. */
   readonly removeCommand: string;
   /** Returns false if a container uses it. */

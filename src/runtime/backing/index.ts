@@ -9,9 +9,12 @@ export { describeServer } from './data/servers.ts';
 export {
   assignVolume,
   findOwner,
+  findReferringStack,
   findVolumeKey,
+  forgetVolume,
   hasReleasedVolumes,
   listVolumes,
+  STORE_KINDS,
 } from './data/volumes.ts';
 export { isInventedInput, traceSettings } from './invented-values.ts';
 export type { WarmingService, WarmUp } from './rehearsal.ts';

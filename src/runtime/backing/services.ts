@@ -18,7 +18,7 @@ import { createRequirementService } from './requirements.ts';
 const FACTORIES: readonly ((context: BackingContext) => WarmingService)[] = [
   createNameService, // First, so that it can block the hosts of the others.
   createClusterNameService,
-  createDatabaseService,
+  createDatabaseService, // Before the emulator, because the authority of a proxy covers that too.
   createTestServerService,
   createFileSystemService,
   createDataVolumeService,

@@ -31,6 +31,8 @@ export interface DriverContext {
   onDefect(error: unknown): void;
   /** Receives live container output. If omitted, output is not streamed. */
   onOutput?(line: OutputLine & { readonly isError?: true }): void;
+  /** Returns the stream that gets a container's standard output unchanged, in place of `onOutput`. */
+  selectStdout?(container: Omit<OutputLine, 'text'>): NodeJS.WritableStream | undefined;
 }
 
 /** A task and its pending operations. */

@@ -7,9 +7,13 @@ export { LOCAL_BUILD_ERROR } from '../../base/messages/index.ts';
 export {
   AUTHORITY_HASH_NAME,
   AUTHORITY_PATH,
+  type Authority,
   type Certificate,
   issueCertificate,
   loadAuthority,
+  loadPublicAuthority,
+  PUBLIC_HASH_NAME,
+  PUBLIC_TRUST_PATH,
   TRUST_PATH,
   TRUST_VOLUME,
 } from './backing/certificates.ts';
@@ -35,6 +39,7 @@ export {
   type NeededObjects,
   type TaskInterface,
   toBackingKey,
+  type VolumeAccess,
   type VolumeDirectory,
 } from './backing/host.ts';
 export { extendJavaTrustStore } from './backing/java-trust-store.ts';

@@ -65,7 +65,7 @@ export interface ContainerRuntimeState extends ObservationState {
   emulatorCrashes?: readonly string[];
   /** The stacks that use each server of the configuration, by backing key. */
   testServers?: { [key: string]: readonly string[] };
-  /** The volumes of databases, caches and file systems, by backing key. */
+  /** The volumes of databases, caches, file systems, buckets and tables, by backing key. */
   dataVolumes?: { [key: string]: DataVolume };
 }
 
@@ -112,6 +112,8 @@ export interface DataVolume {
   };
   /** The official image that initialized the data. */
   image?: string;
+  /** Set if the volume of a bucket or table has its data. The emulator can have newer data. */
+  hasFile?: true;
   /** The names by which tasks have referred to the server. */
   hosts?: readonly string[];
   /** The resource has left its stack, and the user has been told that its data remains. */

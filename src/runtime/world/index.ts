@@ -52,6 +52,7 @@ export type {
   ClientSignal,
   ClockSegment,
   ContainerSettings,
+  CreatedResource,
   EmulatedResourceId,
   EmulatorState,
   ImageBuilds,

@@ -184,8 +184,19 @@ export interface EmulatorState {
   lost?: string[];
   /** The host names in its certificate. */
   certified?: readonly string[];
-  /** The resources that this tool created in it, with a digest of the applied properties. */
-  readonly created: { [arn: string]: EmulatedResourceId & { digest?: string } };
+  /** Absent if version 0.9.0 issued that certificate, with the authority of databases. */
+  isPubliclyCertified?: true;
+  /** Why it did not save its data when it was last asked to. */
+  saveFailure?: string;
+  /** The resources that this tool created in it. */
+  readonly created: { [arn: string]: CreatedResource };
+}
+
+export interface CreatedResource extends EmulatedResourceId {
+  /** Of the applied properties. */
+  digest?: string;
+  /** For a bucket or table: the key of the volume whose data it has. Null once that is deleted. */
+  volume?: string | null;
 }
 
 export interface EmulatedResourceId {

@@ -5,6 +5,7 @@ import {
   assertDefined,
   type EnvironmentKey,
   getNextWakeMs,
+  reportWait,
   type ServiceArn,
   type TaskId,
   UserError,
@@ -44,6 +45,7 @@ export function createDriverContext({
   inbox,
   known,
   progress,
+  selectStdout,
 }: ConnectOptions): DriverContext {
   noteContainerSecrets(world, known);
   return {
@@ -53,6 +55,7 @@ export function createDriverContext({
     onLost: (why) => inbox.write({ type: 'engine-lost', why }),
     onDefect: (error) => inbox.write({ type: 'defect', error }),
     ...(progress.output === undefined ? {} : { onOutput: progress.output }),
+    ...(selectStdout && { selectStdout }),
   };
 }
 
@@ -110,7 +113,8 @@ export async function removeUnneededBacking(
   parseOutage: OutageParser,
 ): Promise<void> {
   try {
-    const problems = await (await connect()).removeUnneeded(listContainerTasks(world).size > 0);
+    const remove = async () => (await connect()).removeUnneeded(listContainerTasks(world).size > 0);
+    const problems = await reportWait(progress, 'the removal of unused containers', remove());
     for (const problem of problems)
       progress.note?.(`${problem}. The next deploy or delete tries again`);
     if (problems.length === 0) delete world.isCleanupPending;

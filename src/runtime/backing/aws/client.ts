@@ -84,6 +84,7 @@ interface HttpRequest {
   readonly method?: string;
   readonly headers?: OutgoingHttpHeaders;
   readonly body?: string | undefined;
+  readonly timeout?: number;
 }
 
 /** Avoids `fetch`, which can hang if a published port closes the connection at once. */
@@ -93,7 +94,7 @@ export async function sendRequest(
   { body, ...options }: HttpRequest = {},
 ): Promise<{ readonly status: number; readonly body: string }> {
   const { request } = await (url.startsWith('https:') ? import('node:https') : import('node:http'));
-  const settings = { ...options, agent: false, signal: closing, timeout: REQUEST_TIMEOUT_MS };
+  const settings = { timeout: REQUEST_TIMEOUT_MS, ...options, agent: false, signal: closing };
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const outgoing = request(url, settings, resolve).on('error', reject);

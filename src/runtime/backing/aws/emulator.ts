@@ -4,8 +4,8 @@ import { BackingError, toBackingKey } from '../../containers/index.ts';
 import type { EmulatorState } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import { createEmulatorClient, type EmulatorAddress } from './client.ts';
+import { createMotoConnector, type EmulatorConnection } from './connect-moto.ts';
 import { listGivenResources } from './given-values.ts';
-import { startMoto } from './moto.ts';
 import { readRequests } from './observer.ts';
 import {
   deleteObsoleteResources,
@@ -28,6 +28,12 @@ export interface Emulator {
   update(): Promise<EmulatorStatus>;
   /** Deletes the resources that the deployment no longer has, and creates nothing. */
   cleanUp(): Promise<void>;
+  /**
+   * Releases the buckets and tables that their resources no longer use, while no task needs it.
+   *
+   * @param isEnding - it is about to be removed, so the data of all that remain moves to their volumes
+   */
+  release(isEnding: boolean): Promise<void>;
   /** Gives each running task the calls that it has made, or only one that is stopping. */
   collectCalls(only?: ContainerTask): Promise<void>;
   isStarting(): boolean;
@@ -89,22 +95,25 @@ export function createEmulator(context: BackingContext, state: EmulatorState): E
       context.save();
     },
   });
+  const connectToMoto = createMotoConnector(context, key, state);
   let address: EmulatorAddress | undefined;
   let isFilled = false;
   let startFailure: EmulatorStatus | undefined;
   const update = async (): Promise<EmulatorStatus> => {
     const previous = address;
-    address =
+    const { started, stores }: EmulatorConnection =
       endpoint === undefined
-        ? await startMoto(context, key, state)
-        : (address ?? (await connectToUserEndpoint(host, key, endpoint, state)));
+        ? await connectToMoto(false)
+        : { started: address ?? (await connectToUserEndpoint(host, key, endpoint, state)) };
+    address = started;
     // A restarted container is empty, and has another port.
     if (address.local !== previous?.local) {
       present.clear();
       state.urls = { local: address.local, remote: Object.values(toEndpointVariables(address)) };
       progress.note?.(`AWS calls from containers go to ${address.local}`);
     }
-    const failures = await reconcileResources(createContext(address), listDesired());
+    const reconciling = { ...createContext(address), ...(stores && { stores }) };
+    const failures = await reconcileResources(reconciling, listDesired());
     noteFailures(failures);
     isFilled = true;
     return { address, failures };
@@ -137,6 +146,17 @@ export function createEmulator(context: BackingContext, state: EmulatorState): E
           noteFailures,
           reportUnavailable,
         );
+      }),
+    release: (isEnding) =>
+      serialize(async () => {
+        if (startFailure !== undefined) return;
+        try {
+          const { started, stores } = await connectToMoto(isEnding);
+          const reconciling = { ...createContext(started), ...(stores && { stores }) };
+          noteFailures(await deleteObsoleteResources(reconciling, listDesired()));
+        } catch (error) {
+          reportUnavailable(error);
+        }
       }),
     async collectCalls(only) {
       if (!address?.isObserved) return;

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MINUTE_MS } from '../../../base/common/index.ts';
+import { MINUTE_MS, reportWait, SECOND_MS } from '../../../base/common/index.ts';
 import type { BackingHost } from '../../containers/index.ts';
 import {
   type BackingContainer,
@@ -9,18 +9,16 @@ import {
 } from '../../containers/index.ts';
 import type { EmulatorState } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
-import { getAuthority } from '../data/launcher.ts';
+import { getPublicAuthority } from '../data/launcher.ts';
 import { type EmulatorAddress, sendRequest } from './client.ts';
 import { buildObserverSettings, CERTIFICATE_PATH, hasObserver, hasTls } from './observer.ts';
-import { awaitRestoredData } from './persistence.ts';
+import { awaitRestoredData, DATA_PATH, SAVE_TIMEOUT_MS } from './persistence.ts';
 import { listCertificateHosts } from './variables.ts';
 
 export const MOTO_IMAGE = 'motoserver/moto:5.2.7';
 const PORT = 5000;
 const START_TIMEOUT_MS = 2 * MINUTE_MS;
 const POLL_MS = 100;
-const DATA_PATH = '/overcast-cfn/data';
-const SAVE_TIMEOUT_SECONDS = 300;
 
 /** Starts moto's server for one account, and resolves when it responds. */
 export async function startMoto(
@@ -36,6 +34,17 @@ export async function startMoto(
     if (!(error instanceof BackingError) || plain.image === MOTO_IMAGE) throw error;
     return startServer(context, state, plain);
   }
+}
+
+/**
+ * Makes the server save its data and exit.
+ *
+ * @returns false if it cannot save, and therefore keeps running
+ * @throws BackingError if the save fails
+ */
+export async function saveMoto({ host, progress }: BackingContext, key: string): Promise<boolean> {
+  if (host.volumes === undefined) return false;
+  return reportWait(progress, 'the AWS emulator to save its data', host.volumes.save(key));
 }
 
 export function describeMoto(
@@ -57,13 +66,13 @@ export function describeMoto(
     listens: [PORT],
     ports: [{ port: PORT, address: '127.0.0.1' }],
   };
-  const saving = { volumes: { [DATA_PATH]: key }, saveSeconds: SAVE_TIMEOUT_SECONDS };
+  const saving = { volumes: { [DATA_PATH]: key }, saveSeconds: SAVE_TIMEOUT_MS / SECOND_MS };
   return { plain, observed: { ...plain, ...buildObserverSettings(key), ...(!cluster && saving) } };
 }
 
 /** A running container is kept with its data, whether or not it has the observer. */
 async function startServer(
-  { host, home, world, worlds }: BackingContext,
+  { host, home, progress, world, worlds }: BackingContext,
   state: EmulatorState,
   spec: BackingContainerSpec,
 ): Promise<EmulatorAddress> {
@@ -71,19 +80,26 @@ async function startServer(
   const container = await host.ensureContainer(spec);
   if (container.isNew) delete state.certified;
   const local = `http://127.0.0.1:${container.ports[`${PORT}/tcp`]?.[0]?.HostPort}`;
-  await waitForResponse(container, local, image, host.closing);
-  if (!host.cluster) await awaitRestoredData(state, container, local, host.closing);
+  const starting = waitForResponse(container, local, image, host.closing);
+  await reportWait(progress, 'the AWS emulator to start', starting);
+  if (!host.cluster) {
+    const restoring = awaitRestoredData(state, container, local, host.closing);
+    await reportWait(progress, 'the AWS emulator to restore its data', restoring);
+  }
   // Unlike the address, the name survives a restart of the emulator.
   const remote = `http://${key}:${PORT}`;
   const isObserved = await hasObserver(local, host.closing);
   const found = { local, remote, address: container.address, isAlias: true, isObserved } as const;
   if (!isObserved || host.cluster || !(await hasTls(local, host.closing))) return found;
-  const authority = await getAuthority(home);
+  const authority = await getPublicAuthority(home);
   const names = listCertificateHosts([...worlds, world]);
-  if (names.some((name) => !state.certified?.includes(name))) {
+  if (!state.isPubliclyCertified || names.some((name) => !state.certified?.includes(name))) {
     const { certificate, key: privateKey } = await issueCertificate(authority, names);
-    await container.write([{ path: CERTIFICATE_PATH, content: certificate + privateKey }]);
+    await container.write([
+      { path: CERTIFICATE_PATH, content: certificate + authority.chain + privateKey },
+    ]);
     state.certified = names;
+    state.isPubliclyCertified = true;
   }
   return { ...found, authority: authority.certificate };
 }

@@ -30,6 +30,7 @@ const CALLS_PATH = '/moto-api/overcast-cfn/calls';
 const TLS_PATH = '/moto-api/overcast-cfn/tls';
 export const CERTIFICATE_PATH = '/overcast-cfn/observer/server.pem';
 const SCRIPT_DIRECTORY = '/overcast-cfn/observer';
+const SCRIPTS = ['observer', 'corrections', 'persistence', 'snapshot', 'stores', 'replay'];
 
 /** Returns the settings that run moto inside the observer, so that it outlives the command. */
 export function buildObserverSettings(
@@ -37,7 +38,7 @@ export function buildObserverSettings(
 ): Pick<BackingContainerSpec, 'entryPoint' | 'files'> {
   return {
     entryPoint: ['python3', `${SCRIPT_DIRECTORY}/observer.py`, hostname],
-    files: ['observer', 'persistence', 'snapshot'].map((name) => ({
+    files: SCRIPTS.map((name) => ({
       path: `${SCRIPT_DIRECTORY}/${name}.py`,
       content: readFileSync(join(findPackageRoot(), 'data', `emulator-${name}.py`), 'utf8'),
     })),

@@ -1,12 +1,25 @@
-// Learns what moto's container has restored from its volume, and what it has lost.
+// The calls about the data that moto's container saves in its volume.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseObject, toArray } from '../../../base/common/index.ts';
-import type { BackingContainer } from '../../containers/index.ts';
-import type { EmulatorState } from '../../world/index.ts';
+import {
+  type JsonObject,
+  MINUTE_MS,
+  parseObject,
+  reportWait,
+  toArray,
+} from '../../../base/common/index.ts';
+import { type BackingContainer, BackingError } from '../../containers/index.ts';
+import type { EmulatedResourceId, EmulatorState } from '../../world/index.ts';
+import type { BackingContext } from '../context.ts';
 import { sendRequest } from './client.ts';
 
+export const DATA_PATH = '/overcast-cfn/data';
+/** The data of a bucket or table on its way to or from a volume. */
+export const TRANSFER_FILE = `${DATA_PATH}/data.zip`;
+export const SAVE_TIMEOUT_MS = 5 * MINUTE_MS;
+
 const START_PATH = '/moto-api/overcast-cfn/start';
+const STORES_PATH = '/moto-api/overcast-cfn/stores';
 const [ACCEPTED, RESTORING] = [202, 503];
 const POLL_MS = 50;
 
@@ -31,7 +44,41 @@ export async function awaitRestoredData(
   const lost = start?.['wasUsed']
     ? toArray(start['lost']).map(String)
     : created
-        .filter(({ kind }) => ['bucket', 'table', 'queue'].includes(kind))
+        .filter(({ kind, volume }) => volume !== null && /^(bucket|table|queue)$/.test(kind))
         .map(({ kind, name }) => `the contents of ${kind} ${name}`);
+  recordLosses(state, lost);
+}
+
+export function recordLosses(state: EmulatorState, lost: readonly string[]): void {
   if (lost.length > 0) state.lost = [...new Set([...(state.lost ?? []), ...lost])];
+}
+
+/** An emulator that version 0.9.0 started saves only all of its data at once. */
+export async function hasStoreActions(origin: string, closing: AbortSignal): Promise<boolean> {
+  const request = { method: 'PUT', body: '{}' };
+  return (await sendRequest(`${origin}${STORES_PATH}/check`, closing, request)).status === ACCEPTED;
+}
+
+/**
+ * `export` writes the transfer file, and `import` reads it. `remove` also removes what was saved.
+ *
+ * @throws BackingError if the action fails
+ */
+export async function callStoreAction(
+  { context, origin }: { readonly context: BackingContext; readonly origin: string },
+  action: 'export' | 'import' | 'remove',
+  { kind, name, region }: EmulatedResourceId,
+): Promise<JsonObject> {
+  const { status, body } = await reportWait(
+    context.progress,
+    `the AWS emulator to ${action} ${kind} ${name}`,
+    sendRequest(`${origin}${STORES_PATH}/${action}`, context.host.closing, {
+      method: 'PUT',
+      body: JSON.stringify({ kind, name, region }),
+      timeout: SAVE_TIMEOUT_MS,
+    }),
+  );
+  const answer = (status === ACCEPTED && parseObject(body)) || { failure: `HTTP status ${status}` };
+  if (answer['failure'] === undefined) return answer;
+  throw new BackingError(`the ${action} failed: ${answer['failure']}`);
 }

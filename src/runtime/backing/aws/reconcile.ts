@@ -3,7 +3,7 @@ import { BackingError } from '../../containers/index.ts';
 import type { EmulatedResourceId, EmulatorState } from '../../world/index.ts';
 import { type EmulatorClient, EmulatorResponseError } from './client.ts';
 import { OPERATIONS } from './operations.ts';
-import type { EmulatedResource } from './resources.ts';
+import { type EmulatedResource, isStore } from './resources.ts';
 
 export interface ReconcileContext {
   readonly state: EmulatorState;
@@ -14,6 +14,8 @@ export interface ReconcileContext {
   createClient(region: string): EmulatorClient;
   /** Returns the value of a secret or parameter, or undefined if it is unknown. */
   reveal(resource: EmulatedResource): string | undefined;
+  /** Set if buckets and tables have volumes. It then deletes them, and fills the new ones. */
+  readonly stores?: Readonly<Record<'release' | 'fill', () => Promise<readonly ResourceFailure[]>>>;
   save(): void;
 }
 
@@ -35,22 +37,29 @@ export async function reconcileResources(
 ): Promise<readonly ResourceFailure[]> {
   const failures = [...(await deleteObsoleteResources(context, desired))];
   const created = await applyToEach(desired, (resource) => createIfMissing(context, resource));
+  const filled = (await context.stores?.fill()) ?? [];
   const existing = desired.filter(({ arn }) => context.present.has(arn));
   const configured = await applyToEach(existing, (resource) => configure(context, resource));
-  return [...failures, ...created, ...configured];
+  return [...failures, ...created, ...filled, ...configured];
 }
 
-export function deleteObsoleteResources(
-  { state, present, createClient }: ReconcileContext,
+export async function deleteObsoleteResources(
+  { state, present, createClient, stores }: ReconcileContext,
   desired: readonly EmulatedResource[],
 ): Promise<readonly ResourceFailure[]> {
   const kept = new Set(desired.map(({ arn }) => arn));
+  const before = Object.keys(state.created);
+  const unreleased = (await stores?.release()) ?? [];
+  for (const arn of before) if (!(arn in state.created)) present.delete(arn);
   for (const arn of present) if (!kept.has(arn)) present.delete(arn);
-  const obsolete = Object.values(state.created).filter(({ arn }) => !kept.has(arn));
-  return applyToEach(obsolete.reverse(), async (resource) => {
+  const obsolete = Object.values(state.created).filter(
+    (one) => !kept.has(one.arn) && !(stores && isStore(one)),
+  );
+  const failures = await applyToEach(obsolete.reverse(), async (resource) => {
     await isFound(OPERATIONS[resource.kind].delete(createClient(resource.region), resource));
     delete state.created[resource.arn];
   });
+  return [...unreleased, ...failures];
 }
 
 async function createIfMissing(

@@ -66,6 +66,10 @@ export function listEmulatedResources(
   return Object.keys(SERVICES).flatMap((kind) => unique.filter((one) => one.kind === kind));
 }
 
+export function isStore({ kind }: EmulatedResourceId): boolean {
+  return kind === 'bucket' || kind === 'table';
+}
+
 export function omitSameNames<Resource extends EmulatedResourceId>(
   all: readonly Resource[],
   others: readonly EmulatedResourceId[],

@@ -1,7 +1,7 @@
 import { getStoreRevision } from '../../../aws/resources/index.ts';
 import { type EnvironmentKey, parseEnvironmentKey } from '../../../base/common/index.ts';
 import type { ContainerTask, TaskAdditions } from '../../containers/index.ts';
-import { TRUST_PATH, TRUST_VOLUME } from '../../containers/index.ts';
+import { BackingError, TRUST_PATH, TRUST_VOLUME } from '../../containers/index.ts';
 import type { EmulatedResourceId } from '../../world/index.ts';
 import {
   type EmulatorState,
@@ -17,8 +17,10 @@ import { listRehearsedTasks } from '../rehearsal.ts';
 import { describeCoverage, describeEmulatedResource } from './coverage.ts';
 import { createEmulator, type Emulator, toEmulatorKey } from './emulator.ts';
 import { listGivenResources } from './given-values.ts';
-import { describeMoto, MOTO_IMAGE } from './moto.ts';
+import { describeMoto, MOTO_IMAGE, saveMoto } from './moto.ts';
 import { listEmulatedResources, omitSameNames } from './resources.ts';
+import { needsExport } from './store-transfers.ts';
+import { adoptStores, hasStoreVolumes, isCurrent, listStores } from './store-volumes.ts';
 import { findAwsUsage } from './usage.ts';
 import { buildAwsSettings, canCallAws, NO_EMULATOR } from './variables.ts';
 
@@ -65,6 +67,8 @@ export function createAwsService(context: BackingContext): WarmingService {
   };
   let awaitsValues = Boolean(values.givenKeys?.length);
   const synced = new Map<string, string>();
+  const listStates = () => Object.entries(world.emulators ?? {});
+  for (const [, state] of listStates()) adoptStores(context, state);
   return {
     async prepareTask(task, key, signal): Promise<TaskAdditions> {
       const { spec } = task;
@@ -108,20 +112,22 @@ export function createAwsService(context: BackingContext): WarmingService {
           if (task.dependencies?.emulated.length)
             await inspectTask(task, key as EnvironmentKey).start?.();
       awaitsValues = false;
-      for (const [key, state] of Object.entries(world.emulators ?? {})) {
+      for (const [key, state] of listStates()) {
         const emulator = getEmulator(key, state);
         const users = listUsers(world, state);
         const isUsed = users.length > 0;
         if (isUsed && users.every(({ stack }) => stack.status === 'DELETE_IN_PROGRESS')) continue;
-        if (isPaused(world, state)) continue;
         const revisions = Object.values(world.accounts).map(({ other }) => getStoreRevision(other));
-        const revision = `${isUsed} ${revisions}`;
+        const revision = `${isUsed} ${isPaused(world, state)} ${revisions}`;
         // Waiting for a pull would delay the other backing services.
         if (synced.get(key) === revision || emulator.isStarting()) continue;
         synced.set(key, revision);
-        await (isUsed ? emulator.update() : emulator.cleanUp());
+        if (isUsed && !isPaused(world, state)) await emulator.update();
+        else if (hasDataToMove(context, state)) await emulator.release(!isUsed);
+        else if (!isUsed) await emulator.cleanUp();
         const isEmpty = state.endpoint === undefined || Object.keys(state.created).length === 0;
-        if (!isUsed && isEmpty) {
+        if (!isUsed && isEmpty && !hasDataToMove(context, state)) {
+          noteEnd(context, state);
           delete world.emulators?.[key];
           emulators.delete(key);
         }
@@ -131,17 +137,65 @@ export function createAwsService(context: BackingContext): WarmingService {
     async observe() {
       for (const emulator of emulators.values()) await emulator.collectCalls();
     },
+    async saveData() {
+      const problems: string[] = [];
+      for (const [key, state] of listStates()) {
+        delete state.saveFailure;
+        if (!holdsIdleData(context, state) || state.endpoint || state.savesData === false) continue;
+        state.saveFailure = 'Docker stopped responding';
+        try {
+          if (!(await saveMoto(context, key))) state.savesData = false;
+          delete state.saveFailure;
+        } catch (error) {
+          if (!(error instanceof BackingError)) throw error;
+          state.saveFailure = error.message;
+          problems.push(
+            `The AWS emulator stays, because it did not save its data: ${error.message}`,
+          );
+        }
+      }
+      return problems;
+    },
     listNeeded: () =>
-      Object.entries(world.emulators ?? {}).flatMap(([key, state]) => {
-        const canEnd = isPaused(world, state) && (state.savesData || state.endpoint);
-        if (canEnd || listUsers(world, state).length === 0) return [];
-        return [key, ...(state.certified ? [TRUST_VOLUME] : [])];
+      listStates().flatMap(([key, state]) => {
+        const isUnsaved = state.saveFailure !== undefined || state.savesData === false;
+        const isNeeded = holdsIdleData(context, state)
+          ? isUnsaved && !state.endpoint
+          : listUsers(world, state).length > 0;
+        return isNeeded ? [key, ...(state.certified ? [TRUST_VOLUME] : [])] : [];
       }),
     listNeededVolumes: () =>
-      Object.entries(world.emulators ?? {}).flatMap(([key, state]) =>
-        isPaused(world, state) ? key : [],
-      ),
+      listStates().flatMap(([key, state]) => (holdsIdleData(context, state) ? key : [])),
   };
+}
+
+/** Whether no task needs the emulator, but somebody can still want its data. */
+function holdsIdleData(context: BackingContext, state: EmulatorState): boolean {
+  const { world } = context;
+  return isPaused(world, state) || (!listUsers(world, state)[0] && hasDataToMove(context, state));
+}
+
+/** Whether a bucket or table must leave the emulator, or be written to its volume. */
+function hasDataToMove(context: BackingContext, state: EmulatorState): boolean {
+  if (!hasStoreVolumes(context, state)) return false;
+  const isEnding = listUsers(context.world, state).length === 0;
+  return listStores(context, state).some((store) =>
+    isEnding
+      ? needsExport(store, true)
+      : !isCurrent(store) || (needsExport(store, false) && !store.volume?.record.isKept),
+  );
+}
+
+/** No result follows that could name what the emulator has lost of the retained data. */
+function noteEnd(context: BackingContext, state: EmulatorState): void {
+  const { progress, isEphemeral, removesVolumes } = context;
+  if (isEphemeral || removesVolumes || state.endpoint !== undefined) return;
+  const unsaved = state.savesData ? [] : listStores(context, state).filter(isCurrent);
+  for (const { entry } of unsaved)
+    progress.note?.(
+      `The contents of ${entry.kind} ${entry.name} are not kept, because this AWS emulator cannot save its data`,
+    );
+  if (state.lost?.length) progress.note?.(`The AWS emulator had lost ${state.lost.join('; ')}`);
 }
 
 /** Whether `stop` has halted every stack that uses the emulator. */

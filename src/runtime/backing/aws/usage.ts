@@ -7,6 +7,7 @@ import {
 } from '../../../aws/iam/index.ts';
 import type { ContainerDefinition, WorkloadSpec } from '../../../aws/task-runtime/index.ts';
 import {
+  containsWord,
   type EnvironmentKey,
   type JsonValue,
   toEnvironmentKey,
@@ -112,10 +113,6 @@ function covers(pattern: string, { kind, arn }: EmulatedResource): boolean {
   return matchPolicyPattern(owner, arn) !== 'no';
 }
 
-/** Matches a whole word, so that the queue `orders` is not found in `orders-api`. */
 function containsName(text: string, { name, arn }: EmulatedResource): boolean {
-  const [first, ...others] = text.split(name);
-  const isBounded = (after: string, index: number) =>
-    !/[\w-]/.test((others[index - 1] ?? first ?? '').slice(-1) + after.slice(0, 1));
-  return text.includes(arn) || others.some(isBounded);
+  return text.includes(arn) || containsWord(text, name);
 }

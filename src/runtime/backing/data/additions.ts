@@ -1,6 +1,6 @@
 import {
-  AUTHORITY_PATH,
   type ContainerTask,
+  PUBLIC_TRUST_PATH,
   suggestMigration,
   type TaskAdditions,
   TRUST_PATH,
@@ -17,16 +17,25 @@ interface LocalServer {
   readonly address: string;
   /** The volume with the local certificate authority, if the server has TLS. */
   readonly trust: string | undefined;
+  /** Whether the public authority has signed its certificate. */
+  readonly isPublic?: boolean;
   readonly whyTransient?: string | undefined;
 }
 
 const OTHER_RUNTIME_HINT = 'Deploy with --runtime simulation, which does not run the container.';
 
 /** Both add to the authorities that an image trusts. OpenSSL, Go and .NET read the second. */
-const TRUST_VARIABLES = {
-  NODE_EXTRA_CA_CERTS: AUTHORITY_PATH,
-  SSL_CERT_DIR: `/etc/ssl/certs:/etc/pki/tls/certs:${TRUST_PATH}`,
-};
+function toTrustVariables(directory: string): { readonly [name: string]: string } {
+  return {
+    NODE_EXTRA_CA_CERTS: `${directory}/ca.pem`,
+    SSL_CERT_DIR: `/etc/ssl/certs:/etc/pki/tls/certs:${directory}`,
+  };
+}
+
+/** A proxy is served by its database, so its clients must trust the root. */
+export function isProxy({ endpoint }: DataReference): boolean {
+  return endpoint.resource.type.includes('DBProxy');
+}
 
 const READER_HOST = /^replica\.|-ro[.-]/;
 
@@ -53,7 +62,7 @@ export function describeAccess(
   task: ContainerTask,
   reference: DataReference,
   server: DataServer,
-  { name, image, official, address, trust, whyTransient }: LocalServer,
+  { name, image, official, address, trust, isPublic, whyTransient }: LocalServer,
   setup: readonly string[] = [],
 ): TaskAdditions {
   const { container, endpoint, port = endpoint.ports[0] ?? server.port } = reference;
@@ -62,7 +71,7 @@ export function describeAccess(
     return describeUnavailable(reference, reason);
   }
   // Caches and proxies have publicly trusted certificates on AWS. Databases do not.
-  const isTrusted = endpoint.kind === 'cache' || endpoint.resource.type.includes('DBProxy');
+  const isTrusted = endpoint.kind === 'cache' || isProxy(reference);
   const hasAlias = server.hosts.includes(endpoint.host) && task.spec.networkMode !== 'host';
   const isMember =
     endpoint.resource.type.endsWith('DBInstance') && !server.hosts.includes(endpoint.host);
@@ -94,7 +103,10 @@ export function describeAccess(
     // An alias follows a replaced container, but cannot be added to a running one.
     hosts: hasAlias ? [] : [{ hostname: endpoint.host, address }],
     ...(trust !== undefined && { mounts: { [TRUST_PATH]: trust } }),
-    ...(trust !== undefined && isTrusted && { environment: { [container]: TRUST_VARIABLES } }),
+    ...(trust !== undefined &&
+      isTrusted && {
+        environment: { [container]: toTrustVariables(isPublic ? PUBLIC_TRUST_PATH : TRUST_PATH) },
+      }),
     assumed: [
       `${name} runs locally as one ${image} server with default parameters`,
       ...(whyTransient

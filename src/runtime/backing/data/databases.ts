@@ -15,9 +15,14 @@ import type { BackingContext } from '../context.ts';
 import type { WarmingService, WarmUp } from '../rehearsal.ts';
 import { listRehearsedStackIds, listRehearsedTasks } from '../rehearsal.ts';
 import { mergeAccounts } from './account.ts';
-import { describeAccess, describeUnavailable } from './additions.ts';
+import { describeAccess, describeUnavailable, isProxy } from './additions.ts';
 import type { Credentials } from './engines.ts';
-import { createServerLauncher, getAuthority, untilAborted } from './launcher.ts';
+import {
+  createServerLauncher,
+  getAuthority,
+  hasPublicAuthority,
+  untilAborted,
+} from './launcher.ts';
 import { createPortChooser } from './local-port.ts';
 import { type DataReference, listDataReferences } from './references.ts';
 import { type DataServer, describeServer } from './servers.ts';
@@ -61,9 +66,12 @@ export function createDatabaseService(context: BackingContext): WarmingService {
       const { address, whyTransient } = await launch(request, volume.name);
       volume.image = official;
       const trust = server.tls === 'off' ? undefined : await ensureTrust();
-      const local = { name: volume.name, image, official, address, trust, whyTransient };
+      const isPublic = hasPublicAuthority(host, server);
+      const local = { name: volume.name, image, official, address, trust, isPublic, whyTransient };
       const setup = listMissingSetup(listAllStacks(context.worlds), server);
-      return describeAccess(task, reference, server, local, setup);
+      const access = describeAccess(task, reference, server, local, setup);
+      if (!isProxy(reference)) return access;
+      return { ...access, authorities: [(await getAuthority(home)).certificate] };
     } catch (error) {
       if (!(error instanceof BackingError)) throw error;
       const hint = `Pull ${image}, or replace it with --image ${official}=<image>.`;
@@ -136,9 +144,10 @@ export function createDatabaseService(context: BackingContext): WarmingService {
     },
     async prepareTask(task, env, signal) {
       const ecs = mergeAccounts(context, env);
-      const all = listDataReferences(context.world, ecs, task).map((one) =>
-        provide(task, env, ecs, one),
-      );
+      // The trust of the last one wins, and that of a proxy covers caches too.
+      const all = listDataReferences(context.world, ecs, task)
+        .toSorted((a, b) => Number(isProxy(a)) - Number(isProxy(b)))
+        .map((one) => provide(task, env, ecs, one));
       return all.length === 0
         ? {}
         : mergeTaskAdditions(await untilAborted(Promise.all(all), signal));

@@ -3,14 +3,25 @@
 import { memoizeWeakly } from '../../../base/common/index.ts';
 import {
   type BackingContainer,
+  type BackingHost,
   loadAuthority,
+  loadPublicAuthority,
   type StateIdentity,
 } from '../../containers/index.ts';
 import type { BackingContext } from '../context.ts';
 import { withLocalPort } from './local-port.ts';
+import type { DataServer } from './servers.ts';
 import { type ServerLaunch, startServer } from './start-server.ts';
 
 export const getAuthority = memoizeWeakly(({ folder }: StateIdentity) => loadAuthority(folder));
+export const getPublicAuthority = memoizeWeakly(async (home: StateIdentity) =>
+  loadPublicAuthority(home.folder, await getAuthority(home)),
+);
+
+/** A cluster has no emulator with TLS, and a new pod can lose the data, so the root signs its caches too. */
+export function hasPublicAuthority({ cluster }: BackingHost, { engine }: DataServer): boolean {
+  return cluster === undefined && (engine === 'redis' || engine === 'valkey');
+}
 
 /** Starts each server once per command, and again if its settings change or it has stopped. */
 export function createServerLauncher(context: BackingContext) {
@@ -21,8 +32,14 @@ export function createServerLauncher(context: BackingContext) {
   const start = async (request: Omit<ServerLaunch, 'authority'>, name: string) => {
     if (!early.delete(request.key)) progress.note?.(`Preparing ${request.image} for ${name}`);
     if (request.credentials === undefined) early.add(request.key);
-    const authority = request.server.tls === 'off' ? undefined : await getAuthority(context.home);
-    return startServer(host, { ...request, authority });
+    if (request.server.tls === 'off')
+      return startServer(host, { ...request, authority: undefined });
+    const isPublic = hasPublicAuthority(host, request.server);
+    return startServer(host, {
+      ...request,
+      authority: await getAuthority(context.home),
+      ...(isPublic && { publicAuthority: await getPublicAuthority(context.home) }),
+    });
   };
   return (request: Omit<ServerLaunch, 'authority'>, name: string): Promise<BackingContainer> => {
     const previous = latest.get(request.key);

@@ -3,12 +3,15 @@ import { maskOutput } from '../../../base/common/index.ts';
 import {
   AUTHORITY_HASH_NAME,
   AUTHORITY_PATH,
+  type Authority,
   type BackingContainer,
   BackingError,
   type BackingHost,
   type Certificate,
   type ContainerFile,
   issueCertificate,
+  PUBLIC_HASH_NAME,
+  PUBLIC_TRUST_PATH,
   TRUST_PATH,
   TRUST_VOLUME,
 } from '../../containers/index.ts';
@@ -35,7 +38,9 @@ export interface ServerLaunch {
   /** The names in the network and in the certificate, including those of members and proxies. */
   readonly names: readonly string[];
   /** Undefined if the server has no TLS. */
-  readonly authority: Certificate | undefined;
+  readonly authority: Authority | undefined;
+  /** Signs its certificate instead, if that is publicly trusted on AWS. */
+  readonly publicAuthority?: Authority;
 }
 
 /** Arguments: the server's possible users, then the command for the image's own entry point. */
@@ -62,14 +67,20 @@ export async function startServer(
   host: BackingHost,
   launch: ServerLaunch,
 ): Promise<BackingContainer> {
-  const { key, server, image, credentials, authority } = launch;
+  const { key, server, image, credentials, authority, publicAuthority } = launch;
   const engine = ENGINES[server.engine];
   const { command, environment, files } = engine.describeStart(server, randomUUID());
-  const trust = authority === undefined || host.cluster ? [] : listTrustFiles(authority);
+  const trust =
+    authority === undefined || host.cluster ? [] : listTrustFiles(authority, publicAuthority);
   const container = await host.ensureContainer({
     key,
     image,
-    revision: JSON.stringify([server.port, server.tls !== 'off', server.isClusterMode]),
+    revision: JSON.stringify([
+      server.port,
+      server.tls !== 'off',
+      server.isClusterMode,
+      ...(publicAuthority ? ['public'] : []),
+    ]),
     entryPoint: ['sh', '-c', START_SCRIPT, 'sh', engine.users.join(' ')],
     command,
     environment,
@@ -78,7 +89,9 @@ export async function startServer(
     volumes: { [VOLUME_PATH]: key, ...(trust.length > 0 && { [TRUST_PATH]: TRUST_VOLUME }) },
     files: [
       ...Object.entries(files).map(([path, content]) => ({ path, content })),
-      ...(authority === undefined ? [] : await createTlsFiles(authority, launch.names)),
+      ...(authority === undefined
+        ? []
+        : await createTlsFiles(publicAuthority ?? authority, launch.names)),
       ...trust,
     ],
   });
@@ -110,18 +123,21 @@ ${script}`;
   );
 }
 
-async function createTlsFiles(authority: Certificate, names: readonly string[]) {
+async function createTlsFiles(authority: Authority, names: readonly string[]) {
   const { certificate, key } = await issueCertificate(authority, names);
   return [
-    // RDS also sends the chain, which decides the error that a client without the CA reports.
-    { path: SERVER_CERTIFICATE, content: `${certificate}${authority.certificate}` },
+    { path: SERVER_CERTIFICATE, content: `${certificate}${authority.chain}` },
     { path: SERVER_KEY, content: key, mode: 0o600 },
   ];
 }
 
-export function listTrustFiles(authority: Certificate): readonly ContainerFile[] {
+export function listTrustFiles(root: Certificate, other?: Certificate): readonly ContainerFile[] {
+  const toFiles = ({ certificate: content }: Certificate, ...paths: string[]): ContainerFile[] =>
+    paths.map((path) => ({ path, content }));
   return [
-    { path: AUTHORITY_PATH, content: authority.certificate },
-    { path: `${TRUST_PATH}/${AUTHORITY_HASH_NAME}`, content: authority.certificate },
+    ...toFiles(root, AUTHORITY_PATH, `${TRUST_PATH}/${AUTHORITY_HASH_NAME}`),
+    ...(other
+      ? toFiles(other, `${PUBLIC_TRUST_PATH}/ca.pem`, `${PUBLIC_TRUST_PATH}/${PUBLIC_HASH_NAME}`)
+      : []),
   ];
 }

@@ -1,5 +1,11 @@
 import { findResource, type ResourceStore } from '../../../aws/resources/index.ts';
-import { assertDefined, type EnvironmentKey } from '../../../base/common/index.ts';
+import {
+  assertDefined,
+  containsWord,
+  type EnvironmentKey,
+  mapStrings,
+  toEnvironmentKey,
+} from '../../../base/common/index.ts';
 import type { ResourceReference } from '../../../base/events/index.ts';
 import { formatStateCommand } from '../../../base/host/index.ts';
 import { hasFinalSnapshot } from '../../../cloudformation/engine/index.ts';
@@ -9,7 +15,7 @@ import {
   toBackingKey,
   toBackingName,
 } from '../../containers/index.ts';
-import { isUndeleted, listAllStacks } from '../../world/index.ts';
+import { isUndeleted, listAllStacks, type World } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import { mergeAccounts, type Worlds } from './account.ts';
 import { listHosts } from './servers.ts';
@@ -17,6 +23,13 @@ import { listHosts } from './servers.ts';
 type VolumeContext = Worlds &
   Pick<BackingContext, 'home' | 'progress' | 'save' | 'isEphemeral' | 'removesVolumes'> &
   Partial<Pick<BackingContext, 'host'>>;
+
+/** The resources whose data the AWS emulator holds. */
+export const STORE_KINDS: ReadonlyMap<string, 'bucket' | 'table'> = new Map([
+  ['AWS::S3::Bucket', 'bucket'],
+  ['AWS::DynamoDB::Table', 'table'],
+  ['AWS::DynamoDB::GlobalTable', 'table'],
+]);
 
 /** A resource that reuses the name of a deleted one has another host name, and so another key. */
 export function toDataKey(store: ResourceStore, { type, id }: ResourceReference): string {
@@ -73,7 +86,7 @@ export function assignVolume(
   return displacedKey;
 }
 
-function setAside(volume: DataVolume): void {
+export function setAside(volume: DataVolume): void {
   Object.assign(volume, { assignedTo: null, hosts: [], isKept: true });
 }
 
@@ -83,7 +96,7 @@ function describeClaim(
   key: string,
   resource: ResourceReference,
 ): DataVolume {
-  const { image } = context.world.docker[env]?.dataVolumes?.[key] ?? {};
+  const { image, hasFile } = context.world.docker[env]?.dataVolumes?.[key] ?? {};
   const assignedTo = toDataKey(mergeAccounts(context, env).account.other, resource);
   return {
     resource,
@@ -91,6 +104,7 @@ function describeClaim(
     stackId: null,
     ...findOwner(context, env, resource),
     ...(image && { image }),
+    ...(hasFile && { hasFile }),
     ...(assignedTo !== key && { assignedTo }),
   };
 }
@@ -114,6 +128,47 @@ export function claimVolume(
   return volume;
 }
 
+/** Forgets a volume that is gone. The emulator then deletes what it still has of the data. */
+export function forgetVolume(world: World, env: EnvironmentKey, key: string): void {
+  delete world.docker[env]?.dataVolumes?.[key];
+  for (const { created } of Object.values(world.emulators ?? {}))
+    for (const entry of Object.values(created)) if (entry.volume === key) entry.volume = null;
+}
+
+/** Names a stack that refers to the volume's resource, or has a task that uses it. */
+export function findReferringStack(
+  worlds: readonly World[],
+  env: EnvironmentKey,
+  { resource, hosts = [], server, assignedTo }: DataVolume,
+  ignored: readonly string[] = [],
+): string | undefined {
+  if (assignedTo === null) return undefined;
+  const hasHosts = resource.type !== 'AWS::EFS::FileSystem' && !STORE_KINDS.has(resource.type);
+  const names = hasHosts ? [...hosts, ...(server?.hostnames ?? [])] : [resource.id.toLowerCase()];
+  const toRootName = (stackId: string): string => stackId.split('/')[1] ?? '';
+  const stacks = listAllStacks(worlds).filter(
+    ({ deletedAtMs, place, rootId, stackId }) =>
+      deletedAtMs === null &&
+      toEnvironmentKey(place) === env &&
+      !ignored.includes(toRootName(rootId ?? stackId)),
+  );
+  const clients = worlds
+    .flatMap(({ docker }) => Object.values(docker[env]?.tasks ?? {}))
+    .filter(({ dependencies }) => names.some((name) => dependencies?.provided.includes(name)))
+    .map(({ owner }) => owner.stackName);
+  return stacks.find(({ stackName, resources }) => {
+    const texts: string[] = [];
+    for (const { properties } of Object.values(resources).filter(isUndeleted))
+      mapStrings(properties, (text) => texts.push(text.toLowerCase()));
+    // The name of a bucket or table can be a part of any other.
+    const isIn = (text: string, name: string): boolean =>
+      STORE_KINDS.has(resource.type) ? containsWord(text, name) : text.includes(name);
+    return (
+      clients.includes(stackName) || names.some((name) => texts.some((one) => isIn(one, name)))
+    );
+  })?.stackName;
+}
+
 export function findOwner(
   { world, worlds }: Worlds,
   env: EnvironmentKey,
@@ -130,7 +185,7 @@ export function findOwner(
 }
 
 /** A resource is `dropped` by an update or its rollback, and `deleted` with its whole stack. */
-type VolumeStatus = 'in-stack' | 'retained' | 'snapshot' | 'dropped' | 'deleted';
+export type VolumeStatus = 'in-stack' | 'retained' | 'snapshot' | 'dropped' | 'deleted';
 
 /** Lists the recorded volumes with what has become of their resources. */
 export function listVolumes(context: Worlds) {
@@ -140,6 +195,8 @@ export function listVolumes(context: Worlds) {
     return Object.entries(records).map(([key, volume]) => {
       const { resource, stackId, rootId = stackId, assignedTo = key } = volume;
       const store = mergeAccounts(context, env).account.other;
+      const root = listAllStacks([world, ...worlds]).find((one) => one.stackId === rootId);
+      const isInLiveStack = root !== undefined && !/^(DELETE|ROLLBACK)_/.test(root.status);
       const getStatus = (): VolumeStatus => {
         if (
           findResource(store, resource.type, resource.id) &&
@@ -149,11 +206,10 @@ export function listVolumes(context: Worlds) {
         const isSaved = [world, ...worlds].some(
           ({ engine }) => stackId !== null && hasFinalSnapshot(engine, stackId, resource.id),
         );
-        const root = listAllStacks([world, ...worlds]).find((one) => one.stackId === rootId);
-        if (root && !/^(DELETE|ROLLBACK)_/.test(root.status)) return 'dropped';
+        if (isInLiveStack) return 'dropped';
         return isSaved ? 'snapshot' : volume.isKept ? 'retained' : 'deleted';
       };
-      return { env, key, volume, records, status: getStatus() };
+      return { env, key, volume, records, isInLiveStack, status: getStatus() };
     });
   });
 }
@@ -163,7 +219,7 @@ export function hasReleasedVolumes(context: Worlds): boolean {
   return listVolumes(context).some(({ volume, status }) => status !== 'in-stack' && !volume.isKept);
 }
 
-/** Keeps the volumes of databases, caches and file systems, unless the deletion of their stack deletes their data. */
+/** Keeps the volumes of databases, caches, file systems, buckets and tables, unless the deletion of their stack deletes their data. */
 export function createDataVolumeService(context: VolumeContext): BackingService {
   const cluster = context.host?.cluster;
   return {
@@ -177,52 +233,42 @@ export function createDataVolumeService(context: VolumeContext): BackingService 
     listDeletedVolumes: () =>
       listVolumes(context).flatMap(({ key, status }) => (status === 'deleted' ? key : [])),
     finish() {
-      for (const { env, key, volume, records, status } of listVolumes(context)) {
-        if (status === 'deleted') delete records[key];
+      for (const { env, key, volume, records, status, isInLiveStack } of listVolumes(context)) {
+        if (status === 'deleted') forgetVolume(context.world, env, key);
         else if (status === 'in-stack') {
           // Another stack may have imported the resource.
           const { isKept, rootId, ...rest } = volume;
           records[key] = { ...rest, ...findOwner(context, env, volume.resource) };
         } else if (!volume.isKept) {
           if (status === 'dropped') setAside(volume);
-          const name = toBackingName(context.home, key);
           volume.isKept = true;
+          const name = toBackingName(context.home, key);
           const command = cluster ? cluster.formatRemoveCommand(key) : `docker volume rm ${name}`;
+          const restore =
+            cluster || !isInLiveStack
+              ? ''
+              : ` To get it back, run "${formatStateCommand(context.home.folder, 'restore-data', name)}", and deploy again.`;
           if (command === undefined) delete records[key];
           else if (!context.isEphemeral && !context.removesVolumes)
-            context.progress.note?.(
-              status === 'dropped'
-                ? describeDroppedVolume(
-                    volume,
-                    command,
-                    cluster
-                      ? undefined
-                      : formatStateCommand(context.home.folder, 'restore-data', name),
-                  )
-                : describeKeptVolume(volume, command, status),
-            );
+            context.progress.note?.(describeKeptVolume(volume, status, restore, command));
         }
       }
     },
   };
 }
 
-function describeDroppedVolume(
-  { name }: DataVolume,
+function describeKeptVolume(
+  { name, resource }: DataVolume,
+  status: VolumeStatus,
+  restore: string,
   command: string,
-  restoreCommand: string | undefined,
 ): string {
-  const restore = restoreCommand
-    ? ` To get it back, run "${restoreCommand}", and deploy again.`
-    : '';
-  return `Kept the local data of ${name}, which the update replaced or removed.${restore} To delete it, run "${command}".`;
-}
-
-function describeKeptVolume(volume: DataVolume, command: string, status: VolumeStatus): string {
-  const isRds = volume.resource.type.startsWith('AWS::RDS::');
+  if (status === 'dropped')
+    return `Kept the local data of ${name}, which the update replaced or removed.${restore} To delete it, run "${command}".`;
+  const isRds = resource.type.startsWith('AWS::RDS::');
   const reason =
     status === 'retained'
       ? 'it was retained'
       : `its policy is Snapshot${isRds ? ', the default DeletionPolicy for RDS' : ''}`;
-  return `Kept the data of ${volume.name} because ${reason}. To remove it, run "${command}".`;
+  return `Kept the data of ${name} because ${reason}.${restore} To remove it, run "${command}".`;
 }

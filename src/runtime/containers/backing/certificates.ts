@@ -1,3 +1,7 @@
+// There are two authorities, as on AWS. The root signs databases, and no container trusts it by
+// default. The public one signs caches and the emulator, and containers trust it. The root
+// cross-signs the public one, so a client with `ca.pem` verifies every server.
+
 import { generateKeyPair, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,27 +14,55 @@ export interface Certificate {
   readonly key: string;
 }
 
+export interface Authority extends Certificate {
+  /** What a server sends after its own certificate. */
+  readonly chain: string;
+}
+
 /** The key of the volume with the local certificate authority, and where containers mount it. */
 export const TRUST_VOLUME = 'certificates';
 export const TRUST_PATH = '/overcast-cfn/tls';
 export const AUTHORITY_PATH = `${TRUST_PATH}/ca.pem`;
 
-const AUTHORITY_NAME = 'overcast-cfn local CA';
-/** The file name under which OpenSSL looks for the authority: the hash of its name. */
+export const PUBLIC_TRUST_PATH = `${TRUST_PATH}/public`;
+
+const ROOT = { file: 'ca', name: 'overcast-cfn local CA' };
+const PUBLIC = { file: 'public', name: 'overcast-cfn local public CA' };
+/** The file names under which OpenSSL looks for the authorities: the hashes of their names. */
 export const AUTHORITY_HASH_NAME = 'f250b7a5.0';
+export const PUBLIC_HASH_NAME = '8368c2fb.0';
+const AUTHORITY_EXTENSIONS = [
+  { name: 'basicConstraints', cA: true, critical: true },
+  { name: 'keyUsage', keyCertSign: true, critical: true },
+];
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
-/** Reads the certificate authority of a state directory, and creates it on first use. */
-export async function loadAuthority(stateDir: string): Promise<Certificate> {
+/** Reads the root authority of a state directory, and creates it on first use. */
+export async function loadAuthority(stateDir: string): Promise<Authority> {
+  const root = await loadCertificate(stateDir, ROOT);
+  // RDS also sends its root, which decides the error that a client without it reports.
+  return { ...root, chain: root.certificate };
+}
+
+export async function loadPublicAuthority(stateDir: string, root: Certificate): Promise<Authority> {
+  const own = await loadCertificate(stateDir, PUBLIC);
+  const signed = await createCertificate(PUBLIC.name, AUTHORITY_EXTENSIONS, root, own.key);
+  return { ...own, chain: signed.certificate };
+}
+
+async function loadCertificate(
+  stateDir: string,
+  { file, name }: typeof ROOT,
+): Promise<Certificate> {
   const directory = join(stateDir, 'tls');
-  const [certificatePath, keyPath] = [join(directory, 'ca.pem'), join(directory, 'ca.key')];
+  const [certificatePath, keyPath] = [
+    join(directory, `${file}.pem`),
+    join(directory, `${file}.key`),
+  ];
   if (!existsSync(certificatePath) || !existsSync(keyPath)) {
     // An interrupted command can remove the directory while the key is generated. It must stay removed.
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
-    const { certificate, key } = await createCertificate(AUTHORITY_NAME, [
-      { name: 'basicConstraints', cA: true, critical: true },
-      { name: 'keyUsage', keyCertSign: true, critical: true },
-    ]);
+    if (file === ROOT.file) mkdirSync(directory, { recursive: true, mode: 0o700 });
+    const { certificate, key } = await createCertificate(name, AUTHORITY_EXTENSIONS);
     // The key comes last, so that a killed command leaves no mismatched pair.
     writeFileSync(certificatePath, certificate, { mode: 0o600 });
     writeFileSync(`${keyPath}.tmp`, key, { mode: 0o600 });
@@ -58,16 +90,14 @@ async function createCertificate(
   name: string,
   extensions: readonly object[],
   issuer?: Certificate,
+  givenKey?: string,
 ): Promise<Certificate> {
   const { pki, md } = (await import('node-forge')).default;
-  const { publicKey, privateKey: key } = await promisify(generateKeyPair)('rsa', {
-    modulusLength: 2048,
-    publicKeyEncoding: { type: 'spki', format: 'pem' },
-    privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
-  });
+  const key = givenKey ?? (await generateKey());
+  const { n, e } = pki.privateKeyFromPem(key);
   const created = pki.createCertificate();
   const signer = issuer === undefined ? created : pki.certificateFromPem(issuer.certificate);
-  created.publicKey = pki.publicKeyFromPem(publicKey);
+  created.publicKey = pki.setRsaPublicKey(n, e);
   created.serialNumber = `01${randomBytes(15).toString('hex')}`; // The prefix keeps it positive.
   // The clock of a daemon in a virtual machine can lag.
   created.validity.notBefore = new Date(Date.now() - DAY_MS);
@@ -82,4 +112,13 @@ async function createCertificate(
   ]);
   created.sign(pki.privateKeyFromPem(issuer?.key ?? key), md.sha256.create());
   return { certificate: pki.certificateToPem(created), key };
+}
+
+async function generateKey(): Promise<string> {
+  const { privateKey } = await promisify(generateKeyPair)('rsa', {
+    modulusLength: 2048,
+    publicKeyEncoding: { type: 'spki', format: 'pem' },
+    privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
+  });
+  return privateKey;
 }

@@ -77,6 +77,7 @@ export function createBackingCoordinator(
     async removeUnneeded(hasTasks) {
       // A server can still be starting for a task that has stopped, and would create objects later.
       await Promise.race([host.settle(), sleep(SETTLE_TIMEOUT_MS, undefined, { ref: false })]);
+      const unsaved = await Promise.all(services.map((one) => one.saveData?.() ?? []));
       const problems = await host.removeUnneeded({
         keys: services.flatMap((one) => one.listNeeded()),
         volumes: services.flatMap((one) => one.listNeededVolumes?.() ?? []),
@@ -84,7 +85,7 @@ export function createBackingCoordinator(
         hasTasks,
       });
       for (const one of services) one.finish?.();
-      return problems;
+      return [...unsaved.flat(), ...problems];
     },
   };
 }

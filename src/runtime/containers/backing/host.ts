@@ -124,6 +124,24 @@ export interface ClusterBacking {
   formatRemoveCommand(key: string): string | undefined;
 }
 
+/** What a daemon can do with the data of backing containers. */
+export interface VolumeAccess {
+  /** Copies a file between a container and the root of a volume. */
+  copyFile(
+    container: string,
+    path: string,
+    direction: 'to-volume' | 'from-volume',
+    volume: string,
+  ): Promise<void>;
+  remove(key: string): Promise<void>;
+  /**
+   * Makes a container with `saveSeconds` save its data and exit. It also works after `closing`.
+   *
+   * @returns false if it runs, and cannot save
+   */
+  save(key: string): Promise<boolean>;
+}
+
 /**
  * Creates the objects of backing services by key. Every method is idempotent, and throws
  * `BackingError` if the engine rejects it.
@@ -133,6 +151,8 @@ export interface BackingHost {
   readonly closing: AbortSignal;
   /** Undefined if all containers run on one machine. */
   readonly cluster?: ClusterBacking;
+  /** Undefined in a cluster. */
+  readonly volumes?: VolumeAccess;
   /** Set if the daemon has a network namespace of its own, which hides this machine's loopback interface. */
   readonly isRootless?: boolean;
   /** Resolves when the calls made so far have ended. After `closing`, no others begin. */

@@ -33,6 +33,12 @@ export interface BackingService {
   sync?(): Promise<void>;
   /** Saves what the service has seen of the tasks, before a result is built. */
   observe?(): Promise<void>;
+  /**
+   * Saves the data of the containers that are about to be removed. It runs after `closing`.
+   *
+   * @returns a message for each container that stays because that failed
+   */
+  saveData?(): Promise<readonly string[]>;
   /** Lists the keys of the containers, volumes and networks to keep. All others are removed. */
   listNeeded(): readonly string[];
   /** Lists further keys whose volumes are kept, but not their containers. */
@@ -71,7 +77,7 @@ export interface TaskAdditions extends Partial<TaskDependencies> {
   readonly volumes?: { readonly [volume: string]: string };
   /** Volumes of the host by the path at which every container mounts them read-only. */
   readonly mounts?: { readonly [path: string]: string };
-  /** A certificate in PEM format for the containers to trust. It needs the volume at `TRUST_PATH`. */
+  /** Certificates in PEM format, of which the containers trust the first. It needs the volume at `TRUST_PATH`. */
   readonly authorities?: readonly string[];
   /** What the task needs. Whatever no service provides is unavailable. */
   readonly required?: readonly RequiredDependency[];

@@ -22,10 +22,12 @@ import { createDirectoryVolume } from './directories.ts';
 import { createSharedNetwork, findNetworkRange } from './network.ts';
 import {
   listBackingObjects,
+  removeBackingObjects,
   removeUnneededObjects,
   SHARED_NETWORK,
-  saveContainerData,
 } from './objects.ts';
+import { saveContainerData } from './saving.ts';
+import { copyVolumeFile } from './volume-access.ts';
 
 type HostContext = Pick<DockerContext, 'daemon' | 'home' | 'onPull'>;
 
@@ -75,6 +77,18 @@ export function createBackingHost(context: HostContext, closing: AbortSignal): B
       ),
     removeContainer: (key) =>
       serialize(key, () => removeContainer(daemon, toBackingName(home, key), closing)),
+    volumes: {
+      copyFile: (container, path, direction, volume) =>
+        serialize(`copy ${volume}`, async () => {
+          await host.ensureVolume(volume);
+          await copyVolumeFile(context, { container, path, volume }, direction, closing);
+        }),
+      remove: (key) =>
+        serialize(`volume ${key}`, async () => {
+          await removeBackingObjects(daemon, [{ type: 'volume', name: toBackingName(home, key) }]);
+        }),
+      save: (key) => translateErrors(() => saveContainerData(daemon, toBackingName(home, key))),
+    },
     ensureDirectory: (directory) =>
       serialize(directory.parent, () => createDirectoryVolume(context, directory, closing)),
     ensureContainer: (spec) => serialize(spec.key, () => startContainer(context, host, spec)),
@@ -112,7 +126,7 @@ async function startContainer(
   if (isNew) {
     await pullIfMissing(context, spec.image, host.closing);
     if (existing !== undefined) {
-      await saveContainerData(daemon, name, existing.labels);
+      await saveContainerData(daemon, name);
       await removeContainer(daemon, name, host.closing);
     }
     const volumes = Object.entries(spec.volumes ?? {});

@@ -1,12 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { SECOND_MS } from '../../../base/common/index.ts';
 import { LABEL, type Labels, type NeededObjects } from '../../containers/index.ts';
-import {
-  inspectContainer,
-  killContainer,
-  listContainers,
-  removeContainers,
-} from '../client/containers.ts';
+import { listContainers, removeContainers } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { parseDaemonError } from '../client/errors.ts';
 import { isEmptyNetwork, listNetworkIds, removeNetwork } from '../client/networks.ts';
@@ -14,6 +7,8 @@ import type { ContainerScope } from '../context.ts';
 
 /** The key of the network that all tasks and backing containers of a state directory share. */
 export const SHARED_NETWORK = 'network';
+/** The key of the empty volume whose labels name a state directory that has moved. */
+export const OWNER_MARKER = 'owner';
 
 export interface BackingObject {
   readonly type: 'container' | 'volume' | 'network';
@@ -97,7 +92,7 @@ export async function removeUnneededObjects(
   context: ContainerScope,
   { keys, volumes, deleted = [], hasTasks }: NeededObjects,
 ): Promise<readonly string[]> {
-  const needed = new Set(keys);
+  const needed = new Set([...keys, OWNER_MARKER]);
   const objects = await listBackingObjects(context.daemon, context.home.id);
   const isNeeded = (key = '') => needed.has(key);
   const hasContainers = objects.some(
@@ -110,31 +105,16 @@ export async function removeUnneededObjects(
     ({ type, labels: { [LABEL.backing]: key = '' } }) =>
       !isNeeded(key) && !(type === 'volume' && isKept(key)),
   );
-  const unsaved: string[] = [];
-  for (const { type, name, labels } of unneeded)
-    if (type === 'container' && isKept(labels[LABEL.backing] ?? ''))
-      if (!(await saveContainerData(context.daemon, name, labels))) unsaved.push(name);
-  const removable = unneeded.filter(({ name }) => !unsaved.includes(name));
-  return [
-    ...unsaved.map((name) => `Container ${name} keeps running, because it has not saved its data`),
-    ...(await removeBackingObjects(context.daemon, removable)),
-  ];
+  const problems = await removeBackingObjects(context.daemon, unneeded);
+  if (objects.some(isOwnerMarker)) await removeUnusedMarker(context);
+  return problems;
 }
 
-const SAVE_POLL_MS = 100;
+export function isOwnerMarker({ labels }: Pick<BackingObject, 'labels'>): boolean {
+  return labels[LABEL.backing] === OWNER_MARKER;
+}
 
-/** Returns false if the container still runs after its time. Unlike `docker stop`, this never kills it. */
-export async function saveContainerData(
-  daemon: DockerDaemon,
-  name: string,
-  { [LABEL.saveSeconds]: seconds }: Labels,
-): Promise<boolean> {
-  if (seconds === undefined) return true;
-  const untilMs = performance.now() + Number(seconds) * SECOND_MS;
-  await killContainer(daemon, name, new AbortController().signal, 'SIGTERM');
-  while ((await inspectContainer(daemon, name))?.isRunning) {
-    if (performance.now() > untilMs) return false;
-    await sleep(SAVE_POLL_MS);
-  }
-  return true;
+export async function removeUnusedMarker({ daemon, home }: ContainerScope): Promise<void> {
+  const objects = await listBackingObjects(daemon, home.id);
+  if (objects.every(isOwnerMarker)) await removeBackingObjects(daemon, objects);
 }

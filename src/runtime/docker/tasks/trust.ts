@@ -47,10 +47,8 @@ export async function addTrust(
   const { daemon, home } = context;
   const { Image = '', Env = [] } = request;
   const { Id, Config } = await daemon.docker.getImage(Image).inspect();
-  const own = [...(Config?.Env ?? []), ...Env].filter(
-    (one) => RELEVANT.test(one) && !one.endsWith(`=${AUTHORITY_PATH}`),
-  );
-  const key = toBackingKey('trust', JSON.stringify([Id, own]));
+  const own = [...(Config?.Env ?? []), ...Env].filter((one) => RELEVANT.test(one));
+  const key = toBackingKey('trust', JSON.stringify([Id, own, authority]));
   const prepare = async (): Promise<Variables> => {
     const name = toBackingName(home, key);
     await removeContainer(daemon, name, closing);
@@ -107,7 +105,10 @@ async function extendTrust(
     AWS_CA_BUNDLE: !own['REQUESTS_CA_BUNDLE'] && (await hasPython(own, image)) ? system : undefined,
   };
   for (const [name, fallback] of Object.entries(defaults)) {
-    const trusted = own[name] ? await image.read(own[name]) : fallback;
+    const path = own[name];
+    // Only a database or a cache writes this file.
+    const missing = path === AUTHORITY_PATH ? fallback : undefined;
+    const trusted = path ? ((await image.read(path)) ?? missing) : fallback;
     if (trusted !== undefined) variables[name] = addFile(`${trusted}\n${authority}`);
   }
   const { JAVA_HOME, JAVA_TOOL_OPTIONS = '' } = own;

@@ -1,0 +1,40 @@
+// No command waits in silence.
+
+import { SECOND_MS } from './time.ts';
+
+/** A wait says what it is for after this time, and then again after each `REMINDER_MS`. */
+export const SILENT_WAIT_MS = 8 * SECOND_MS;
+export const REMINDER_MS = 30 * SECOND_MS;
+
+type Note = (text: string) => void;
+
+const waitsByNote = new WeakMap<Note, object[]>();
+
+/**
+ * Says what a slow step waits for. It stays silent during a later wait, which is more specific.
+ *
+ * @param subject - Completes "Waiting for"
+ */
+export async function reportWait<T>(
+  { note }: { readonly note?: Note | undefined },
+  subject: string,
+  work: Promise<T>,
+): Promise<T> {
+  if (note === undefined) return work;
+  const waits = waitsByNote.get(note) ?? [];
+  waitsByNote.set(note, waits);
+  waits.push(work);
+  const schedule = (delayMs: number): NodeJS.Timeout =>
+    setTimeout(() => {
+      const isLatest = waits.at(-1) === work;
+      if (isLatest) note(`Waiting for ${subject}`);
+      timer = schedule(isLatest ? REMINDER_MS : SILENT_WAIT_MS);
+    }, delayMs).unref();
+  let timer = schedule(SILENT_WAIT_MS);
+  try {
+    return await work;
+  } finally {
+    clearTimeout(timer);
+    waits.splice(waits.indexOf(work), 1);
+  }
+}
