@@ -53,6 +53,9 @@ export async function runOneOff(
       secretsFile,
       parameterOverrides,
       interruptible: signals.interruptible,
+      // A file or a pipe can get a backup. A terminal gets lines, without control characters.
+      ...(flags.output === 'text' &&
+        !terminal.stdout.isTTY && { stdout: terminal.getStreams().stdout }),
       output({ container: name, text, isError, isSidecar }) {
         if (isSidecar || isError || flags.output !== 'text')
           printLine(isSidecar ? `${name} | ${text}` : text);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { commitProject, git } from '../integration/check/sample-repository.ts';
 import { buildTemplate, createDockerCli, image, KEEP_RUNNING } from './docker-cli.ts';
@@ -48,6 +49,23 @@ Resources:
   await running.waitFor(/begun/);
   running.child.kill('SIGINT');
   assert.deepEqual([(await running.ended).code, await cli.containers()], [130, []]);
+});
+
+test('run passes bytes unchanged, and saves neither them nor its command', async (t) => {
+  const cli = createDockerCli(t);
+  cli.write('web.yml', buildTemplate(await image(t, KEEP_RUNNING)));
+  await cli.json('deploy web.yml --runtime docker');
+  const bytes = String.raw`printf '\377\000\r\n::error::\033[1m'; busybox head -c 30000000 /dev/zero; printf end`;
+  const script = `${bytes}; echo; echo given-word $((600 * 70707)); echo $((601 * 70707)) >&2; printf '\\376'`;
+  const { child, ended } = cli.begin(`run web -- sh -c ${script.replaceAll(' ', '\t')}`);
+  const chunks: Buffer[] = [];
+  child.stdout?.on('data', (chunk) => chunks.push(chunk));
+  const { code, stderr } = await ended;
+  const expected = `\xff\0\r\n::error::\x1b[1m${'\0'.repeat(30_000_000)}end\ngiven-word 42424200\n\xfe`;
+  assert.deepEqual([code, stderr], [0, '42494907\n']);
+  assert.ok(Buffer.concat(chunks).equals(Buffer.from(expected, 'latin1')));
+  const search = ['-rlE', 'given-word|42424200|42494907', '.overcast-cfn'];
+  assert.equal(spawnSync('grep', search, { cwd: cli.folder }).status, 1);
 });
 
 test('a failed migration is a warning, which blocks only the change that causes it', async (t) => {

@@ -71,7 +71,7 @@ export { getClusterInstances, placeRunningTasks } from './instances/task-placeme
 export { canLoadBalancerReach, findBlockedTraffic } from './load-balancing/reachability.ts';
 export { getShiftedWeights } from './load-balancing/traffic-weights.ts';
 export type { TaskState } from './model/tasks.ts';
-export { LOCAL_STARTER } from './model/tasks.ts';
+export { COMMAND_SUFFIX, LOCAL_STARTER, RUN_SUFFIX } from './model/tasks.ts';
 export type {
   AlarmState,
   DeploymentFailureSource,

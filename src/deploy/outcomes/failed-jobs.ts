@@ -1,6 +1,6 @@
 // Reports the containers that fail without failing their stack, as a migration can.
 
-import type { TaskState } from '../../aws/ecs/index.ts';
+import { RUN_SUFFIX, type TaskState } from '../../aws/ecs/index.ts';
 import type { LocalProblem } from '../../aws/task-runtime/index.ts';
 import { filterObjects, summarizeOutput, toEnvironmentKey } from '../../base/common/index.ts';
 import type { ContainerView } from '../../base/events/index.ts';
@@ -52,8 +52,9 @@ export function diagnoseStatedTasks(
   return Object.values(stack.resources)
     .filter(mayRunTask)
     .flatMap(({ logicalId }) => {
-      const task = stopped.findLast(
-        ({ standalone }) => standalone?.startedBy === toStarterName(stack, logicalId),
+      const starter = toStarterName(stack, logicalId);
+      const task = stopped.findLast(({ standalone }) =>
+        [starter, `${starter}${RUN_SUFFIX}`].includes(standalone?.startedBy ?? ''),
       );
       if (task === undefined) return [];
       const { container, problem } = readTaskEnd(world, task);

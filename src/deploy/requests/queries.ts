@@ -75,6 +75,8 @@ export interface RunTaskRequest extends ReadOptions, Pick<Progress, 'interruptib
     readonly isError?: true;
     readonly isSidecar?: true;
   }): void;
+  /** Receives the standard output of the main container byte for byte, in place of `output`. It is not ended. */
+  readonly stdout?: CommandStreams['stdout'] | undefined;
 }
 
 /** How a one-off task ended. */

@@ -169,6 +169,8 @@ export function countRunning(counts: TaskCounts): number {
 
 /** The start of `startedBy` in a task of `runLocalTask`. Such a task ends with its stack. */
 export const LOCAL_STARTER = 'overcast-cfn/';
+/** These end the `startedBy` of a task of `run`, with its own command and with the user's. */
+export const [RUN_SUFFIX, COMMAND_SUFFIX] = ['/run', '/command'];
 
 export function isLocalTask({ standalone }: TaskState): boolean {
   return standalone?.startedBy?.startsWith(LOCAL_STARTER) === true;

@@ -1,6 +1,6 @@
 // `run`: starts a one-off task in a Docker stack, and waits for its end.
 
-import { EcsException } from '../../../aws/ecs/index.ts';
+import { COMMAND_SUFFIX, EcsException, RUN_SUFFIX } from '../../../aws/ecs/index.ts';
 import type { ContainerEntries } from '../../../base/common/index.ts';
 import {
   asText,
@@ -11,8 +11,9 @@ import {
   toObject,
   UserError,
 } from '../../../base/common/index.ts';
+import { createSlowStepNotes } from '../../../deploy/containers/slow-steps.ts';
 import type { StackWaiter } from '../../../deploy/containers/watcher.ts';
-import { createRunner } from '../../../deploy/execution/run-operation.ts';
+import { createRunner, type RunnerOptions } from '../../../deploy/execution/run-operation.ts';
 import { syncTime } from '../../../deploy/execution/run-world.ts';
 import type { OneOffTask } from '../../../deploy/handlers/one-off-tasks.ts';
 import { startOneOffTask, toStarterName } from '../../../deploy/handlers/one-off-tasks.ts';
@@ -60,11 +61,14 @@ export async function runOneOffTask(
       const main = selectMainContainer(selected, input);
       const known = await restoreValues(tx, selected, input, readEntries);
       let task: OneOffTask | undefined;
-      const runner = createRunner(tx, { follow: true }, known, {
+      const isMain = (container: string): boolean => main === undefined || container === main;
+      const selectStdout: RunnerOptions['selectStdout'] = (of) =>
+        of.task === task?.id && isMain(of.container) ? input.stdout : undefined;
+      const runner = createRunner(tx, { follow: true, selectStdout }, known, {
         note: (text) => input.note?.(text),
         output: (line) =>
           line.task === task?.id &&
-          input.output?.({ ...line, ...(main && line.container !== main && { isSidecar: true }) }),
+          input.output?.({ ...line, ...(!isMain(line.container) && { isSidecar: true }) }),
       });
       const session = tx.session('docker');
       try {
@@ -130,12 +134,12 @@ function startTask(
   ];
   try {
     return command.length === 0
-      ? startOneOffTask(world, stack, request, starter)
+      ? startOneOffTask(world, stack, request, `${starter}${RUN_SUFFIX}`)
       : startOneOffTask(
           world,
           stack,
           { ...request, overrides: { ...overrides, containerOverrides } },
-          `${starter}/command`,
+          `${starter}${COMMAND_SUFFIX}`,
         );
   } catch (error) {
     if (!(error instanceof EcsException)) throw error;
@@ -147,11 +151,18 @@ function startTask(
 
 /** Returns undefined if the runtime is lost. */
 async function awaitTask(
-  { world, stack, until }: StackWaiter,
+  waiter: StackWaiter,
   task: OneOffTask,
   main: string | undefined,
   { interruptible }: RunTaskRequest,
 ): Promise<TaskOutcome | undefined> {
+  const { world, stack } = waiter;
+  const steps = createSlowStepNotes(waiter);
+  const until = (isOver: () => boolean): Promise<void> =>
+    waiter.until(() => {
+      steps.update();
+      return isOver();
+    });
   let interrupted = false;
   interruptible?.(() => {
     interrupted = true;

@@ -1,9 +1,11 @@
 // Masks the output of containers in the copy of a world that is saved. The running command diagnoses the true text.
 
+import { COMMAND_SUFFIX, RUN_SUFFIX } from '../../../aws/ecs/index.ts';
 import { listResourcesOfType } from '../../../aws/resources/index.ts';
 import { getSecretString } from '../../../aws/secretsmanager/index.ts';
 import {
   isDistinctive,
+  isObject,
   type JsonObject,
   type JsonValue,
   mapStrings,
@@ -29,11 +31,39 @@ export function noteContainerSecrets(world: World, known: SensitiveValues): void
 export function maskSavedOutput<Data extends object>(data: Data, world: World): Data {
   if (world.kind === 'simulation') return data;
   const values = listSecretValues(world);
+  const unsaved = listRunTasks(world);
   const text = JSON.stringify(data, function (this: JsonObject, key, value: JsonValue) {
+    if (
+      unsaved.size > 0 &&
+      isObject(value) &&
+      [key, value['task'], value['id']].some((id) => unsaved.has(id))
+    )
+      return omitOutput(value, values);
     const isOutput = (this['type'] === 'only-here' ? EVENT_FIELD : OUTPUT_FIELD).test(key);
     return isOutput ? mapStrings(value, (line) => maskOutput(line, values)) : value;
   });
   return JSON.parse(text);
+}
+
+/** A task of `run` can print a password that nobody else knows, such as one that it generates. */
+function listRunTasks({ accounts }: World): ReadonlySet<unknown> {
+  const tasks = Object.values(accounts).flatMap(({ ecs }) =>
+    Object.values({ ...ecs.tasks, ...ecs.stoppedTasks }),
+  );
+  return new Set(
+    tasks.flatMap(({ id, standalone }) =>
+      [RUN_SUFFIX, COMMAND_SUFFIX].some((end) => standalone?.startedBy?.endsWith(end)) ? id : [],
+    ),
+  );
+}
+
+/** The user's command can have the same password, and only a task that has not stopped needs it. */
+function omitOutput(task: JsonObject, values: readonly string[]): JsonValue {
+  const isStopped = task['lastStatus'] === 'STOPPED';
+  return JSON.parse(JSON.stringify(task), (key, value: JsonValue) => {
+    if (/^(logTail|errors)$/.test(key) || (isStopped && key === 'containerOverrides')) return [];
+    return OUTPUT_FIELD.test(key) ? mapStrings(value, (line) => maskOutput(line, values)) : value;
+  });
 }
 
 /** Also masks the secrets that the stacks have generated, which a test can read from the emulator. */

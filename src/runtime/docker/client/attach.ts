@@ -1,4 +1,5 @@
 import type { Duplex, Writable } from 'node:stream';
+import { finished } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Exec } from 'dockerode';
 import type { CommandStreams } from '../../containers/index.ts';
@@ -47,6 +48,44 @@ export async function runAttached(
     if (!Running && ExitCode !== null) return ExitCode;
     await sleep(EXIT_POLL_MS);
   }
+}
+
+/** Copies the standard output of a container that has not started yet, until it exits. */
+export async function copyStdout(
+  { docker }: DockerDaemon,
+  name: string,
+  target: NodeJS.WritableStream,
+  closing: AbortSignal,
+): Promise<{ readonly ended: Promise<void> }> {
+  const options = { stream: true, stdout: true, hijack: true };
+  const socket = (await docker.getContainer(name).attach(options)) as Duplex;
+  closing.addEventListener('abort', () => socket.destroy(), { once: true });
+  let [pending, written] = [0, Promise.resolve()];
+  let failure: Error | undefined;
+  const write = (chunk: Buffer): void => {
+    socket.pause(); // A slow reader, such as `gzip`, slows the container down.
+    pending += 1;
+    written = new Promise((resolve) => {
+      target.write(chunk, (error) => {
+        if (error && !isClosedPipe(error)) failure ??= error;
+        pending -= 1;
+        if (pending === 0) socket.resume();
+        resolve();
+      });
+    });
+  };
+  docker.modem.demuxStream(socket, { write } as Writable, { write } as Writable);
+  const copy = async (): Promise<void> => {
+    await finished(socket, { writable: false }).finally(() => socket.destroy());
+    await written;
+    if (failure !== undefined) throw failure;
+  };
+  return { ended: copy() };
+}
+
+/** A reader such as `head` has got what it wanted. */
+function isClosedPipe({ code }: NodeJS.ErrnoException): boolean {
+  return code === 'EPIPE' || code === 'ERR_STREAM_DESTROYED';
 }
 
 /** The connection is reset if the command exits without reading all of its input. */

@@ -3,6 +3,7 @@ import { createContainer, removeContainer } from '../client/containers.ts';
 import { type DaemonError, isConnectionLost, parseDaemonError } from '../client/errors.ts';
 import type { DockerContext } from '../context.ts';
 import type { CreateContainerRequest } from './create-request.ts';
+import { attachStdout } from './follow-output.ts';
 import { getRefusedDefaults, type PlatformDefault } from './platform-defaults.ts';
 
 /** The ECS error name for the step that failed (ECS rules 6.82, 6.84). */
@@ -62,7 +63,11 @@ async function createAndStartOnce(
   await createOrReplace(context, closing, request, mapError);
   closing.throwIfAborted();
   context.journal({ type: 'created', container: request.name, task });
-  const start = () => context.daemon.docker.getContainer(request.name).start();
+  const start = async (): Promise<void> => {
+    const output = await attachStdout(context, tracked, request);
+    await context.daemon.docker.getContainer(request.name).start();
+    output?.onStarted();
+  };
   await runStartStep('CannotStartContainerError', mapError, start);
 }
 

@@ -1,13 +1,15 @@
 import { memoizeWeakly } from '../../../base/common/index.ts';
 import type { TrackedTask } from '../../containers/index.ts';
-import { toContainerName } from '../../containers/index.ts';
+import { LABEL, toContainerName } from '../../containers/index.ts';
+import { copyStdout } from '../client/attach.ts';
 import { streamOutput } from '../client/output.ts';
 import type { DockerContext } from '../context.ts';
+import type { CreateContainerRequest } from './create-request.ts';
 
 const getOpenOutputs = memoizeWeakly((_: TrackedTask): Promise<unknown>[] => []);
 
 export async function followOutput(
-  { daemon, home, onOutput }: DockerContext,
+  { daemon, home, onOutput, selectStdout }: DockerContext,
   tracked: TrackedTask,
   container: string,
   fromStart: boolean,
@@ -17,12 +19,27 @@ export async function followOutput(
   await streamOutput(daemon, toContainerName(home, task, container), {
     fromStart,
     closing: tracked.closing,
+    omitsStdout: fromStart && selectStdout?.({ task, container }) !== undefined,
     onLine: (text) => onOutput({ task, container, text }),
     ...(owner === null && {
       onErrorLine: (text) => onOutput({ task, container, text, isError: true }),
       onOpen: (ended) => getOpenOutputs(tracked).push(ended),
     }),
   });
+}
+
+/** Call this before the container starts. The daemon's log has only text, so it cannot serve instead. */
+export async function attachStdout(
+  { daemon, selectStdout }: DockerContext,
+  tracked: TrackedTask,
+  { name, Labels }: CreateContainerRequest,
+): Promise<{ onStarted(): void } | undefined> {
+  const container = Labels?.[LABEL.container];
+  const target = container && selectStdout?.({ task: tracked.task.spec.task, container });
+  if (!target) return undefined;
+  const { ended } = await copyStdout(daemon, name, target, tracked.closing);
+  ended.catch(() => undefined); // `drainOutput` reports the error, unless the start fails.
+  return { onStarted: () => getOpenOutputs(tracked).push(ended) };
 }
 
 /** The output of a one-off task is its result, so its stopped containers stay until all of it is read. */
