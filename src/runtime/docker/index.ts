@@ -1,5 +1,6 @@
 /** The engine that runs tasks as Docker containers. Only `connectToDaemon` loads the Docker client. */
 export { createBackingHost } from './backing/host.ts';
+export { removeUnusedMarker } from './backing/objects.ts';
 export {
   type BuildResult,
   buildImage,
@@ -37,6 +38,7 @@ export {
   removeOrphans,
   removeOwnedObjects,
 } from './orphans.ts';
+export { findOwnership, recordMove } from './ownership.ts';
 export { type ImageInspection, type ImageQuery, inspectImage } from './registry/inspect-image.ts';
 export { resolveDigest } from './registry/resolve-digest.ts';
 export { mayBeEmulatorCrash } from './tasks/emulation.ts';

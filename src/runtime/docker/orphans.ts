@@ -3,7 +3,12 @@ import { hostname } from 'node:os';
 import { type TaskId, UserError } from '../../base/common/index.ts';
 import { findRunStatus } from '../../base/store/index.ts';
 import { LABEL, type Labels, type StateIdentity } from '../containers/index.ts';
-import { type BackingObject, listBackingObjects, removeBackingObjects } from './backing/objects.ts';
+import {
+  type BackingObject,
+  isOwnerMarker,
+  listBackingObjects,
+  removeBackingObjects,
+} from './backing/objects.ts';
 import { listContainers } from './client/containers.ts';
 import type { DockerDaemon } from './client/daemon.ts';
 
@@ -56,11 +61,14 @@ async function findObjects(
     listContainers(daemon),
     listBackingObjects(daemon),
   ]);
+  const markers = backing.filter(isOwnerMarker);
   const holders = backing.filter(holdsData);
   return [...containers, ...backing.filter(({ type }) => type !== 'container')].flatMap(
     (object) => {
       const { name, labels } = object;
-      const why = explain(labels);
+      const marker = markers.find((one) => one.labels[LABEL.home] === labels[LABEL.home]);
+      const { [LABEL.folder]: folder = '', [LABEL.host]: host = '' } = marker?.labels ?? labels;
+      const why = explain({ ...labels, [LABEL.folder]: folder, [LABEL.host]: host });
       const type = 'type' in object ? object.type : undefined;
       if (why === undefined) return [];
       // A network remains for as long as the emulator in it.

@@ -18,7 +18,6 @@ export async function listDockerVolumes({ docker }: DockerDaemon, home: StateIde
     return {
       key: Labels[LABEL.backing] ?? '',
       name,
-      folder: Labels[LABEL.folder],
       sizeBytes: Size < 0 ? null : Size,
     };
   });

@@ -18,7 +18,7 @@ export const dockerBackend: Backend = {
       if (mayHaveUnusedObjects(options.world)) await (await load()).removeUnusedObjects(options);
     },
     removeAll: async (world) => (await load()).removeWorldObjects(world),
-    listVolumes: async (world) => (await load()).listVolumes(world),
+    listVolumes: async (world, stateDir) => (await load()).listVolumes(world, stateDir),
     cleanUp: async (options) => (await load()).cleanUpContainers(options),
   },
 };

@@ -16,6 +16,7 @@ import type { World } from '../../world/index.ts';
 import type { CleanupOptions } from '../backend.ts';
 import { listContainerTasks, toStateIdentity } from '../containers/connection.ts';
 import type { Progress } from '../progress.ts';
+import { readHome } from './copies.ts';
 
 export async function removeWorldObjects(world: World): Promise<void> {
   const daemon = await connectToDaemon(process.env);
@@ -49,9 +50,9 @@ export async function cleanUpContainers({
   readWorld,
 }: CleanupOptions): Promise<readonly OrphanedContainer[]> {
   const daemon = await connectToDaemon(process.env);
-  const scan = () => {
+  const scan = async () => {
     const world = readWorld();
-    const home = world && toStateIdentity(world, stateDir);
+    const home = world && (await readHome(daemon, world, stateDir));
     const tasks = world === undefined ? new Set<never>() : listContainerTasks(world);
     return findOrphans(daemon, { home, folder: resolve(stateDir), tasks });
   };

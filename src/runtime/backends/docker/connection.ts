@@ -13,19 +13,21 @@ import {
 import type { ConnectOptions, RuntimeConnection } from '../backend.ts';
 import { createDriverContext, resumeWorld } from '../containers/connection.ts';
 import { removeAbandonedRuns } from './cleanup.ts';
+import { claimHome } from './copies.ts';
 import { createPullReporter } from './pull-progress.ts';
 
 export async function openDocker(options: ConnectOptions): Promise<RuntimeConnection> {
   const daemon = await connectToDaemon(process.env);
-  const context: DockerContext = {
-    ...createDriverContext(options),
-    daemon,
-    journal: (entry) => options.journal.append(entry),
-    onPull: createPullReporter(options.progress),
-  };
-  const { home, values } = context;
-  const journaled = readJournaledContainers(options);
   try {
+    await claimHome(daemon, options);
+    const context: DockerContext = {
+      ...createDriverContext(options),
+      daemon,
+      journal: (entry) => options.journal.append(entry),
+      onPull: createPullReporter(options.progress),
+    };
+    const { home, values } = context;
+    const journaled = readJournaledContainers(options);
     await removeAbandonedRuns(daemon, options.progress);
     let services: readonly WarmingService[] = [];
     const driver = await createDockerDriver(context, (host) => {

@@ -1,6 +1,5 @@
 import { toBackingName, toContainerName } from '../../containers/index.ts';
 import {
-  connectToDaemon,
   createDaemonUnavailableError,
   inspectContainer,
   isDaemonUnusable,
@@ -11,13 +10,16 @@ import {
 } from '../../docker/index.ts';
 import type { World } from '../../world/index.ts';
 import type { ContainerAccess, ContainerReference } from '../backend.ts';
-import { toStateIdentity } from '../containers/connection.ts';
 import { createStoppedError } from '../containers/errors.ts';
 import { parseTimedLine } from '../containers/log-lines.ts';
+import { readHome } from './copies.ts';
+import { withDaemon } from './with-daemon.ts';
 
 export async function openContainers(world: World, stateDir: string): Promise<ContainerAccess> {
-  const daemon = await connectToDaemon(process.env);
-  const home = toStateIdentity(world, stateDir);
+  const { daemon, home } = await withDaemon(async (daemon) => ({
+    daemon,
+    home: await readHome(daemon, world, stateDir),
+  }));
   const followed = new Set<string>();
   /** Returns undefined if the container has stopped or was removed. */
   async function call<Result>(action: () => Promise<Result>): Promise<Result | undefined> {

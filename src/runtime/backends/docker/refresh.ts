@@ -11,18 +11,24 @@ import {
 } from '../../docker/index.ts';
 import type { World } from '../../world/index.ts';
 import type { RefreshOptions } from '../backend.ts';
-import { toStateIdentity } from '../containers/connection.ts';
 import { refreshTasks } from '../containers/refresh.ts';
+import { readHome } from './copies.ts';
 
 /** A command that only reads can show the saved state instead. */
 const REFRESH_TIMEOUT_MS = 5_000;
 
 export function refreshContainers(world: World, options: RefreshOptions): Promise<void> {
   return refreshTasks(world, options, async () => {
-    const home = toStateIdentity(world, options.stateDir);
     const daemon = await connectToDaemon(process.env, scaleTimeout(REFRESH_TIMEOUT_MS));
+    let reading: ReturnType<typeof readHome> | undefined;
+    const getHome = (): ReturnType<typeof readHome> => {
+      reading ??= readHome(daemon, world, options.stateDir);
+      return reading;
+    };
     return {
       async findExits(task, running) {
+        const home = await getHome();
+        if (home.isCopy) return [{ type: 'halted', task: task.spec.task }];
         const halt = await findHalt({ daemon, home }, task);
         if (halt) return [halt];
         const events = running.map(async (container) => {
@@ -32,8 +38,8 @@ export function refreshContainers(world: World, options: RefreshOptions): Promis
         });
         return (await Promise.all(events)).flat();
       },
-      readLog: (task, container, lines) =>
-        readLogTail(daemon, toContainerName(home, task, container), lines),
+      readLog: async (task, container, lines) =>
+        readLogTail(daemon, toContainerName(await getHome(), task, container), lines),
       toUserError: (error) =>
         isDaemonUnusable(error) ? createDaemonUnavailableError(daemon.address, error) : error,
     };

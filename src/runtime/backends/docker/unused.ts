@@ -4,6 +4,7 @@ import { connectToDaemon, createBackingHost, parseDaemonOutage } from '../../doc
 import type { ConnectOptions } from '../backend.ts';
 import { removeUnneededBacking, toStateIdentity } from '../containers/connection.ts';
 import { createValueSource } from '../containers/values.ts';
+import { claimHome } from './copies.ts';
 
 /** Cleans up after a killed command, and after a simulated stack whose database ran in Docker. */
 export async function removeUnusedObjects(options: ConnectOptions): Promise<void> {
@@ -13,6 +14,7 @@ export async function removeUnusedObjects(options: ConnectOptions): Promise<void
     options,
     async () => {
       const daemon = await connectToDaemon(process.env);
+      await claimHome(daemon, options);
       const home = toStateIdentity(world, stateDir);
       const context = { daemon, home, onPull: () => undefined };
       const host = createBackingHost(context, AbortSignal.abort());
