@@ -1,6 +1,5 @@
-// Finds the services that run other images than the command has built or named.
+// Finds the services whose tasks have another plan than a new task would get.
 
-import { findBuiltImage } from '../../aws/task-runtime/index.ts';
 import { type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
@@ -8,11 +7,13 @@ import { isSampleImage } from '../../input/images/index.ts';
 import type { TracedInput } from '../../input/language/index.ts';
 import type { ContainerTask } from '../../runtime/containers/index.ts';
 import {
-  getLatestOptions,
-  identifyImages,
   isSameImage,
-  traceTaskImages,
-} from '../../runtime/loop/task-images.ts';
+  listPlanChanges,
+  planTask,
+  selectImage,
+  type TaskPlan,
+} from '../../runtime/containers/task-plan.ts';
+import { getLatestOptions, traceTaskImages } from '../../runtime/loop/task-images.ts';
 import {
   findServiceStack,
   getAccount,
@@ -24,6 +25,8 @@ import { listStackServices, type StackService } from '../outcomes/stack-services
 export interface OutdatedService extends StackService {
   /** False if CodeDeploy or an external controller owns its deployments. */
   readonly canForce: boolean;
+  /** The parts of the plan that have changed. Empty if only its deployment is unfinished. */
+  readonly changes: readonly (keyof TaskPlan)[];
   /** The template's names for the images that have changed. */
   readonly images: readonly string[];
   /** Those of them that were built again, and whose tag no input can change. */
@@ -40,7 +43,7 @@ export function keepSoundVersions(world: World, root: Stack): void {
     const version = {
       deployment,
       taskDefinition: task.spec.taskDefinition,
-      images: identifyImages(task),
+      images: planTask(task).images,
       lacking: task.dependencies?.unavailable?.map(({ name }) => name) ?? [],
     };
     state.soundVersions = { ...state.soundVersions, [service.arn]: version };
@@ -94,28 +97,30 @@ export function compareServices(
     const task = findTask(world, service);
     // An interrupted command has left its deployment unfinished, or the previous version has no task left.
     if (canForce && sound && !isComplete && (sound.deployment !== deployment || !task))
-      return { ...service, canForce, images: [], fixedImages: [] };
+      return { ...service, canForce, changes: [], images: [], fixedImages: [] };
     if (task === undefined) return [];
-    const { spec } = task;
-    const owner = getLatestOptions(world, service.stack, spec);
-    const [running, latest] = [identifyImages(task), identifyImages({ spec, owner })];
+    const { spec, local } = task;
+    const next = {
+      spec,
+      owner: getLatestOptions(world, service.stack, spec),
+      ...(local && { local }),
+    };
+    const [running, latest] = [planTask(task, !lacksEmulator?.(task)), planTask(next)];
+    const changes = listPlanChanges(running, latest);
+    if (changes.length === 0) return [];
     const changed = traceTaskImages(world, spec).filter(
-      ({ container }) => !isSameImage(running[container], latest[container]),
+      ({ container }) => !isSameImage(running.images[container], latest.images[container]),
     );
-    const hasSameValues =
-      owner.entriesDigest === task.owner.entriesDigest &&
-      !task.displacedVolumes &&
-      !lacksEmulator?.(task);
-    if (changed.length === 0 && hasSameValues) return [];
-    const fixed = changed.filter(({ container: name, image, inputs }) =>
+    const fixed = changed.filter(({ container: name, image, inputs }) => {
+      const { source } = selectImage(next, { name, image });
       // On a base, `--image` stands for the image of the change.
-      findBuiltImage(owner.images, { name, image })
-        ? world.base !== undefined
-        : hasFixedTag(image, inputs),
-    );
+      if (source === 'given') return world.base !== undefined;
+      return source !== 'configured' && hasFixedTag(image, inputs);
+    });
     return {
       ...service,
       canForce,
+      changes,
       images: changed.map(({ image }) => image),
       fixedImages: fixed.map(({ image }) => image),
     };

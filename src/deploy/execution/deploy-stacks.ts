@@ -57,28 +57,35 @@ export interface DeployedStack {
   readonly stack: Stack;
 }
 
-/** Uses the stacks of a deployment while they run. */
-export interface DeploymentObserver {
-  /** Called at least once for each stack that serves its new version. */
-  onServing(target: StackTarget, deployed: DeployedStack): void;
-  /** Called after the last stack, before any is inspected or removed. */
-  finish(): Promise<void>;
+/** The stacks of a deployment after their operations, before any is inspected or removed. */
+export interface AppliedStacks {
+  readonly ends: readonly PromiseSettledResult<StackOutcome | SkippedStack>[];
+  readonly earlier: EarlierWorld;
+}
+
+/** Applies and inspects stacks. */
+export async function deployStacks(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+  planned: readonly StackPlan[],
+  runner: OperationRunner,
+): Promise<readonly StackOutcome[]> {
+  return finishStacks(context, await applyStacks(context, targets, planned, runner), runner);
 }
 
 /**
  * Deploys independent stacks in parallel. A failed stack blocks only its dependents.
  *
  * @param planned - The plans made before the first stack started
- * @param blockers - Receives the failed dependency of each stack that has one
+ * @param onStackServing - Called at least once for each stack that serves its new version
  */
-export async function deployStacks(
+export async function applyStacks(
   context: DeployContext,
   targets: readonly StackTarget[],
   planned: readonly StackPlan[],
   runner: OperationRunner,
-  blockers?: Map<string, string>,
-  observer?: DeploymentObserver,
-): Promise<readonly StackOutcome[]> {
+  onStackServing?: (target: StackTarget, deployed: DeployedStack) => void,
+): Promise<AppliedStacks> {
   const order = computeDeployOrder(planned, getRegistry());
   const pending: PendingStack[] = [];
   const earlier = trackEarlierWorld(context, targets);
@@ -87,19 +94,34 @@ export async function deployStacks(
     // Deploying a dependency can change the plan.
     const plan = before.length === 0 ? planned[index] : undefined;
     const onServing =
-      observer && ((deployed: DeployedStack) => observer.onServing(target, deployed));
+      onStackServing && ((deployed: DeployedStack) => onStackServing(target, deployed));
     pending.push({
       target,
       done: deployAfter({ ...context, earlier, onServing }, target, before, plan, runner),
     });
   }
-  const settled = await Promise.allSettled(pending.map(({ done }) => done));
-  await observer?.finish();
-  const finished = settled.flatMap((end) => {
+  return { ends: await Promise.allSettled(pending.map(({ done }) => done)), earlier };
+}
+
+/** Returns the failed dependency of each stack that has one. */
+export function listBlockers({ ends }: AppliedStacks): ReadonlyMap<string, string> {
+  const values = ends.flatMap((end) => (end.status === 'fulfilled' ? end.value : []));
+  return new Map(
+    values.flatMap((one) =>
+      'result' in one || !one.blockedBy ? [] : [[one.stackName, one.blockedBy]],
+    ),
+  );
+}
+
+/** Inspects the stacks, and applies `--follow` and `--rm`. */
+export async function finishStacks(
+  context: DeployContext,
+  { ends, earlier }: AppliedStacks,
+  runner: OperationRunner,
+): Promise<readonly StackOutcome[]> {
+  const finished = ends.flatMap((end) => {
     if (end.status === 'rejected') throw end.reason;
-    if ('result' in end.value) return end.value;
-    if (end.value.blockedBy) blockers?.set(end.value.stackName, end.value.blockedBy);
-    return [];
+    return 'result' in end.value ? end.value : [];
   });
   const isSkipped = context.inspectsOnlyFailures && finished.every(isStableEverywhere);
   const inspection = { ...context, tryTasks, before: earlier.copy };

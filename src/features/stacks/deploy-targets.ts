@@ -1,12 +1,13 @@
 // The route from opened stacks to their result.
 
 import { buildImages, type UnbuiltImages } from '../../deploy/containers/build-images.ts';
+import type { PlannedBuild } from '../../deploy/containers/container-plan.ts';
 import { planContainers, reportEmulatorCrashes } from '../../deploy/containers/plan-containers.ts';
 import { markInterrupted } from '../../deploy/documents/result-document.ts';
 import type { OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { createRunner, isAborted } from '../../deploy/execution/run-operation.ts';
 import type { RuntimeChoice } from '../../deploy/planning/choose-runtime.ts';
-import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
+import type { DeployContext, DeployPlan } from '../../deploy/planning/plan-stacks.ts';
 import { resolveSettings } from '../../deploy/planning/plan-stacks.ts';
 import type { ResolvedDeploy } from '../../deploy/requests/defaults.ts';
 import type { Outcome } from '../../deploy/requests/index.ts';
@@ -51,44 +52,74 @@ export async function deployTargets(
       planned = await planDeployment(context, needed.targets, runner);
     }
     if ('result' in planned) return planned;
-    const { targets, plan, choice } = planned;
+    const { plan, choice } = planned;
     const { kind, ...inContainers } = await confirmRuntime(context, plan, choice, reportRuntime);
     if (inContainers.all.length === 0) return simulate(context, planned, choice.fallback, runner);
 
-    const chosen = { ...context, defaultRuntime: choice.kind };
-    let run: StackRun | undefined;
-    for (;;) {
-      // 3. Plan the containers, and build their images.
-      const containers = await planContainers(context, kind, inContainers, targets);
-      const building = buildImages(context, kind, containers.targets, containers.builds, runner);
-      const isCertain = request.runtime === 'docker' && request.execute && run === undefined;
-      const warming =
-        isCertain &&
-        containers.builds.length > 0 &&
-        import('./docker/warm-up.ts').then(({ warmUp }) =>
-          warmUp(chosen, containers.targets, runner, building),
-        );
-      await Promise.allSettled([building, warming]);
-      const [built] = await Promise.all([building, warming]);
-      if ('reports' in built) return concludeUnbuilt(context, kind, planned, built, runner);
+    // 3. Build the images, run the stacks, and test them.
+    const deployment = { context, planned, kind, inContainers, runner };
+    const first = await buildAndRun(deployment, request.runtime === 'docker' && request.execute);
+    const last = await retryWithNativeBuilds(deployment, first);
 
-      // 4. Run the stacks. The first plan lacks the images, and was made in another world.
-      const aborted = await resumePending(chosen, tx.session(kind), runner);
-      if (aborted !== undefined) return aborted;
-      const final = seedAndPlan(chosen, built.targets);
-      if ('rejection' in final) return reportRejection(context, targets, final, runner);
-      if (!request.execute) return createChangeSets(chosen, built.targets, final.all);
-      const latest = await runStacks(chosen, built.targets, final.all, runner);
-      run = run ? joinRuns(run, latest) : latest;
-
-      // 5. Conclude, unless an image that crashed under emulation can be built for this machine.
-      if (isAborted(runner) || reportEmulatorCrashes(context, containers.builds).length === 0)
-        return concludeRun(chosen, run, runner);
-    }
+    // 4. Predict the outcome on AWS, and build the result.
+    if ('result' in last) return last;
+    return concludeRun({ ...context, defaultRuntime: choice.kind }, last.run, runner);
   }
 
   const outcome = await runSteps().finally(runner.close);
   return needed?.conclude(outcome) ?? outcome;
+}
+
+interface ContainerDeployment {
+  readonly context: DeployContext;
+  readonly planned: PlannedDeployment;
+  readonly kind: RuntimeKind;
+  /** The plan of the stacks that run in containers. */
+  readonly inContainers: DeployPlan;
+  readonly runner: OperationRunner;
+}
+
+interface BuiltRun {
+  readonly run: StackRun;
+  readonly builds: readonly PlannedBuild[];
+}
+
+/** Returns an outcome if the stacks do not run. */
+async function buildAndRun(
+  { context, planned, kind, inContainers, runner }: ContainerDeployment,
+  startsServersEarly: boolean,
+): Promise<BuiltRun | Outcome> {
+  const chosen = { ...context, defaultRuntime: planned.choice.kind };
+  const { targets, builds } = await planContainers(context, kind, inContainers, planned.targets);
+  const building = buildImages(context, kind, targets, builds, runner);
+  const warmUp = async (): Promise<void> => {
+    if (startsServersEarly && builds.length > 0)
+      await (await import('./docker/warm-up.ts')).warmUp(chosen, targets, runner, building);
+  };
+  const warming = warmUp();
+  await Promise.allSettled([building, warming]);
+  const [built] = await Promise.all([building, warming]);
+  if ('reports' in built) return concludeUnbuilt(context, kind, planned, built, runner);
+
+  const aborted = await resumePending(chosen, context.tx.session(kind), runner);
+  if (aborted !== undefined) return aborted;
+  // The first plan lacks the images, and was made in another world.
+  const final = seedAndPlan(chosen, built.targets);
+  if ('rejection' in final) return reportRejection(context, planned.targets, final, runner);
+  if (!context.request.execute) return createChangeSets(chosen, built.targets, final.all);
+  return { run: await runStacks(chosen, built.targets, final.all, runner), builds };
+}
+
+/** Runs again if an image that has crashed under emulation can be built for this machine. */
+async function retryWithNativeBuilds(
+  deployment: ContainerDeployment,
+  first: BuiltRun | Outcome,
+): Promise<BuiltRun | Outcome> {
+  if ('result' in first || isAborted(deployment.runner)) return first;
+  if (reportEmulatorCrashes(deployment.context, first.builds).length === 0) return first;
+  const next = await buildAndRun(deployment, false);
+  if ('result' in next) return next;
+  return retryWithNativeBuilds(deployment, { ...next, run: joinRuns(first.run, next.run) });
 }
 
 /** A stack that `--runtime docker` has deployed uses its project in later deployments too. */

@@ -7,7 +7,7 @@ import {
   type StackReport,
   summarizeRuns,
 } from '../../deploy/documents/result-document.ts';
-import { deployStacks } from '../../deploy/execution/deploy-stacks.ts';
+import { applyStacks, finishStacks, listBlockers } from '../../deploy/execution/deploy-stacks.ts';
 import { isAborted, type OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { addFixes } from '../../deploy/fixes/add-fixes.ts';
 import { addConnectionLoss, type StackOutcome } from '../../deploy/outcomes/stack-outcome.ts';
@@ -36,6 +36,7 @@ import type { ResultDocument } from '../../output/result/index.ts';
 import { addForcedDeployments } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { getStackSettings, type StackSettings, type World } from '../../runtime/world/index.ts';
+import type { PendingTest } from './smoke-test/observe-deployment.ts';
 
 export interface PredictedContext extends DeployContext {
   /** The AWS prediction, if choosing placeholders has already made it. */
@@ -58,6 +59,7 @@ export interface StackRun {
   readonly blockers: ReadonlyMap<string, string>;
 }
 
+/** Deploys, tests and inspects stacks. The test overlaps the watch of the containers. */
 export async function runStacks(
   context: DeployContext,
   targets: readonly StackTarget[],
@@ -70,18 +72,27 @@ export async function runStacks(
   const beforeRemoval = (): void => {
     after = forkTransaction(tx);
   };
-  const blockers = new Map<string, string>();
   const own = before ? { ...context, beforeRemoval } : context;
-  const observer =
-    (request.test ?? request.outputsFile) && runsStage(request, 'smoke-test')
-      ? (await import('./smoke-test/observe-deployment.ts')).observeDeployment(
-          context,
-          targets,
-          runner,
-        )
-      : undefined;
-  const done = await deployStacks(own, targets, planned, runner, blockers, observer);
-  return { targets, planned, before, after, done, blockers };
+  const test = await prepareTest(context, targets, runner);
+  const applied = await applyStacks(own, targets, planned, runner, test?.onServing);
+  await test?.finish();
+  const done = await finishStacks(own, applied, runner);
+  return { targets, planned, before, after, done, blockers: listBlockers(applied) };
+}
+
+async function prepareTest(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+  runner: OperationRunner,
+): Promise<PendingTest | undefined> {
+  const { request } = context;
+  if (!((request.test ?? request.outputsFile) && runsStage(request, 'smoke-test')))
+    return undefined;
+  return (await import('./smoke-test/observe-deployment.ts')).observeDeployment(
+    context,
+    targets,
+    runner,
+  );
 }
 
 /** Joins a run and its repetition with other builds. AWS gets only the first one's change. */

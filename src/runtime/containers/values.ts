@@ -1,11 +1,8 @@
-import {
-  type ContainerDefinition,
-  findBuiltImage,
-  type WorkloadOwner,
-} from '../../aws/task-runtime/index.ts';
+import type { ContainerDefinition, WorkloadOwner } from '../../aws/task-runtime/index.ts';
 import type { Redaction } from '../../base/common/index.ts';
 import { findUserCredentials, replaceCredentials } from '../../base/host/index.ts';
 import type { ContainerTask } from './state.ts';
+import { selectImage } from './task-plan.ts';
 
 /** Resolves secrets and placeholders, whose values are never persisted. */
 export interface SecretResolver {
@@ -77,20 +74,20 @@ export function resolveContainerValues(
       ({ name, valueFrom }) => `${name}=${track(valueFrom, source.secret(owner, valueFrom))}`,
     ),
   ];
-  const built = findBuiltImage(task.owner.built, definition);
-  const given = findBuiltImage(task.owner.images, definition);
   // A local image runs even if the name of its image is stored outside the project.
-  const isNamed =
-    (given ?? built) === undefined || typeof source.reveal(owner, definition.image) === 'string';
+  const { kept, ...latest } = task.owner;
+  const isLocal = ['given', 'built'].includes(selectImage({ owner: latest }, definition).source);
+  const isNamed = !isLocal || typeof source.reveal(owner, definition.image) === 'string';
   const image = isNamed ? reveal(definition.image) : definition.image;
   const entryPoint = definition.entryPoint.map(reveal);
   const command = definition.command.map(reveal);
   const healthCommand = definition.healthCheck?.command.map(reveal) ?? [];
-  const kept = task.owner.kept?.[definition.name];
-  const override = given ?? task.owner.images[image] ?? task.local?.[definition.name]?.image;
+  const selected = selectImage(task, definition, image);
+  const named = selectImage({ ...task, owner: latest }, definition, image);
+  const override = ['given', 'configured'].includes(named.source) ? named.name : undefined;
   return (
     unknown[0] ?? {
-      image: kept?.id ?? kept?.name ?? override ?? built ?? task.owner.built?.[image] ?? image,
+      image: (selected.source === 'kept' && selected.id) || selected.name,
       environment,
       entryPoint,
       command,

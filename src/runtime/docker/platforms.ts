@@ -1,5 +1,5 @@
 import { scaleTimeout } from '../../base/common/index.ts';
-import type { ContainerTask } from '../containers/index.ts';
+import { type ContainerTask, getTaskPlatform } from '../containers/index.ts';
 import { findRegistryLogin } from './client/credentials.ts';
 import type { DockerDaemon } from './client/daemon.ts';
 import { isConnectionLost } from './client/errors.ts';
@@ -19,10 +19,6 @@ interface OciPlatform {
 
 const MANIFEST_TIMEOUT_MS = 5_000;
 const manifests = new WeakMap<DockerDaemon, Map<string, Promise<Platforms>>>();
-
-export function getTaskPlatform({ spec, owner }: Pick<ContainerTask, 'spec' | 'owner'>): string {
-  return spec.instancePlatform ?? owner.instancePlatform ?? spec.platform;
-}
 
 /** A pulled image is only one entry of its manifest, so its own platform proves nothing. */
 export async function checkPlatform(

@@ -1,6 +1,6 @@
 // Decides which images a task runs. As ECS does with digests, a deployment keeps those that it began with.
 
-import { findBuiltImage, type WorkloadSpec } from '../../aws/task-runtime/index.ts';
+import type { WorkloadSpec } from '../../aws/task-runtime/index.ts';
 import type { ServiceArn } from '../../base/common/index.ts';
 import { isSuppressed } from '../../base/findings/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
@@ -10,13 +10,8 @@ import {
   type TracedInput,
   traceImages,
 } from '../../input/language/index.ts';
-import type {
-  ContainerRuntimeState,
-  ContainerStackOptions,
-  ContainerTask,
-  ImageVersion,
-  SoundVersion,
-} from '../containers/index.ts';
+import type { ContainerRuntimeState, ContainerStackOptions } from '../containers/index.ts';
+import { isSameImage, planTask } from '../containers/task-plan.ts';
 import {
   findServiceStack,
   getContainerSettings,
@@ -40,12 +35,7 @@ export function selectTaskImages(
   const invented = acceptsPlaceholders(world, stack, spec)
     ? []
     : listInventedContainers(world, spec);
-  const instancePlatform =
-    spec.runsAnywhere &&
-    spec.platform === 'linux/amd64' &&
-    findInstancePlatform(listStackModels([world]));
   const options = {
-    ...(instancePlatform && { instancePlatform }),
     ...getLatestOptions(world, stack, spec),
     ...(invented.length > 0 && { invented }),
   };
@@ -55,7 +45,7 @@ export function selectTaskImages(
     sound.deployment = deployment;
   if (sound?.deployment !== deployment)
     return { ...options, ...(sound?.lacking && { tolerated: sound.lacking }) };
-  const latest = identifyImages({ spec, owner: options });
+  const latest = planTask({ spec, owner: options }).images;
   const kept = Object.entries(sound.images).filter(
     ([name, one]) => !isSameImage(one, latest[name]),
   );
@@ -81,26 +71,17 @@ export function getLatestOptions(
   } = getContainerSettings(world, stack);
   const built = selectBuiltImages(world, stack, spec);
   const images = { ...options.images, ...selectGivenImages(world, stack, spec) };
-  return { stackName: stack?.stackName ?? '', ...options, images, ...(built && { built }) };
-}
-
-export function identifyImages({
-  spec,
-  owner,
-}: Pick<ContainerTask, 'spec' | 'owner'>): SoundVersion['images'] {
-  return Object.fromEntries(
-    spec.containers.map((one) => {
-      const name =
-        findBuiltImage(owner.images, one) ?? findBuiltImage(owner.built, one) ?? one.image;
-      const id = owner.imageIds?.[name];
-      return [one.name, owner.kept?.[one.name] ?? { name, ...(id && { id }) }];
-    }),
-  );
-}
-
-/** An image that was pulled after the deployment began has no known ID. */
-export function isSameImage(a: ImageVersion | undefined, b: ImageVersion | undefined): boolean {
-  return a?.id && b?.id ? a.id === b.id : a?.name === b?.name;
+  const instancePlatform =
+    spec.runsAnywhere &&
+    spec.platform === 'linux/amd64' &&
+    findInstancePlatform(listStackModels([world]));
+  return {
+    ...(instancePlatform && { instancePlatform }),
+    stackName: stack?.stackName ?? '',
+    ...options,
+    images,
+    ...(built && { built }),
+  };
 }
 
 /** A user who suppresses the finding about a placeholder accepts that it runs. */

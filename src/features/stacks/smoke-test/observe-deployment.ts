@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SECOND_MS, summarizeOutput } from '../../../base/common/index.ts';
 import type { StackWaiter } from '../../../deploy/containers/watcher.ts';
-import type { DeployedStack, DeploymentObserver } from '../../../deploy/execution/deploy-stacks.ts';
+import type { DeployedStack } from '../../../deploy/execution/deploy-stacks.ts';
 import type { OperationRunner } from '../../../deploy/execution/run-operation.ts';
 import { isAborted } from '../../../deploy/execution/run-operation.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
@@ -24,11 +24,18 @@ const KEPT_COLUMNS = 2_000;
 /** A worker can act on the last request of a test a moment later. */
 const AFTERMATH_MS = 1_000;
 
+export interface PendingTest {
+  /** Starts the test once it has been called for every stack. */
+  onServing(target: StackTarget, deployed: DeployedStack): void;
+  /** Keeps the containers scheduled until the test has ended. */
+  finish(): Promise<void>;
+}
+
 export function observeDeployment(
   context: DeployContext,
   targets: readonly StackTarget[],
   runner: OperationRunner,
-): DeploymentObserver {
+): PendingTest {
   const { tx, request } = context;
   const serving = new Map<StackTarget, DeployedStack>();
   const cancel = new AbortController();

@@ -1,10 +1,9 @@
 // Applies the entries under `containers` in the configuration to a task.
 
-import {
-  type ContainerDefinition,
-  findBuiltImage,
-  type WorkloadOwner,
-  type WorkloadSpec,
+import type {
+  ContainerDefinition,
+  WorkloadOwner,
+  WorkloadSpec,
 } from '../../../aws/task-runtime/index.ts';
 import {
   type ContainerEntries,
@@ -12,10 +11,11 @@ import {
   listContainerKeys,
   mergeContainerEntries,
 } from '../../../base/common/index.ts';
-import type {
-  ConfiguredTask,
-  ContainerStackOptions,
-  SecretResolver,
+import {
+  type ConfiguredTask,
+  type ContainerStackOptions,
+  type SecretResolver,
+  selectImage,
 } from '../../containers/index.ts';
 import { findServiceStack, findStackResource, type World } from '../../world/index.ts';
 import type { GivenVariableReader } from './given-values.ts';
@@ -43,11 +43,9 @@ export function configureTask(
     const value = values.secret(holder, valueFrom);
     return typeof value !== 'string' && value.isMade === true;
   };
-  const findOwnImage = (definition: ContainerDefinition) =>
-    findBuiltImage(owner.images, definition) ??
-    findBuiltImage(owner.built, definition) ??
-    owner.built?.[definition.image];
-  const isOwn = (one: ContainerDefinition): boolean => findOwnImage(one) !== undefined;
+  const { kept, ...latest } = owner;
+  const isOwn = (one: ContainerDefinition): boolean =>
+    selectImage({ owner: latest }, one).source !== 'pulled';
   const sidecars = listSidecars(world, spec, isOwn);
   const hasOwnImage = spec.containers.some((one) => one.essential && isOwn(one));
   const companions = hasOwnImage ? listVendorContainers(world, spec, isOwn) : [];
@@ -58,7 +56,7 @@ export function configureTask(
     const entry = found
       .map((key) => entries[key])
       .reduce<ContainerEntry>(mergeContainerEntries, {});
-    const standIn = findOwnImage(definition) === undefined ? entry.image : undefined;
+    const standIn = isOwn(definition) ? undefined : entry.image;
     const given = listGiven?.(spec, definition, entry) ?? [];
     if (given.length > 0)
       note?.(

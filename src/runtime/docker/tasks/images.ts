@@ -3,6 +3,7 @@ import {
   ContainerStartError,
   type ContainerTask,
   createStartError,
+  getTaskPlatform,
   type ResolvedContainerValues,
   suggestImage,
   type TrackedTask,
@@ -13,7 +14,7 @@ import { isConnectionLost, parseDaemonError } from '../client/errors.ts';
 import { findLocalImage, type LocalImage } from '../client/images.ts';
 import type { DockerContext } from '../context.ts';
 import { describeMissingImage, findLocalPullProblem } from '../local-problems.ts';
-import { checkPlatform, getTaskPlatform, type PlatformSupport } from '../platforms.ts';
+import { checkPlatform, type PlatformSupport } from '../platforms.ts';
 import { ImagePullError, waitForImage } from '../pulls.ts';
 import { formatDaemonError } from './start-failure.ts';
 

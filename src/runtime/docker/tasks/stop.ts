@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type ContainerDefinition,
-  findBuiltImage,
   groupByStopOrder,
   SIGKILL_EXIT_CODE,
   STOP_TIMEOUT_SECONDS,
@@ -19,6 +18,7 @@ import {
   hasMemoryLimit,
   isCheckedOnWrongPort,
   readExitLog,
+  selectImage,
   type TrackedTask,
   toContainerName,
   toPauseName,
@@ -83,14 +83,8 @@ async function findForeignPlatform(
   const local = inspected && (await findLocalImage(daemon, inspected.image));
   const platform = (asDeployed && local?.differences?.platform) || local?.platform;
   if (!local || !platform || platform === `linux/${daemon.info.architecture}`) return undefined;
-  const { image } = getContainerDefinition(task, container);
-  const { images, built } = task.owner;
-  const support = await checkPlatform(
-    daemon,
-    task,
-    findBuiltImage(images, { name: container, image }) ?? built?.[image] ?? image,
-    local,
-  );
+  const image = selectImage(task, getContainerDefinition(task, container));
+  const support = await checkPlatform(daemon, task, image.name, local);
   return support === 'unsupported' ? undefined : platform;
 }
 

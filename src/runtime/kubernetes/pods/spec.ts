@@ -11,6 +11,7 @@ import {
   type ContainerTask,
   createStartError,
   createTaskLabels,
+  getTaskPlatform,
   LABEL,
   type ResolvedContainerValues,
   type StateIdentity,
@@ -175,8 +176,9 @@ function toResources(
 }
 
 /** The architecture is only preferred, because most images support more than one. */
-function toPlacement({ home, task: { spec } }: PodInput, { assumed }: Differences) {
-  const platform = spec.instancePlatform ?? spec.platform;
+function toPlacement({ home, task }: PodInput, { assumed }: Differences) {
+  const { spec } = task;
+  const platform = getTaskPlatform(task);
   if (!spec.runsAnywhere)
     assumed.push(`Images support ${platform} (a pod can run on a node of another platform)`);
   if (spec.containers.some((one) => one.cpuUnits || one.memoryReservationMebibytes))

@@ -6,6 +6,8 @@ import {
   classifyPullError,
   EXEC_FORMAT,
   findLocalCause,
+  getTaskPlatform,
+  selectImage,
 } from '../../containers/index.ts';
 import { findStatus } from './pod-status.ts';
 
@@ -64,10 +66,10 @@ export function findStartFailure(
 
 /** A pod only prefers the task's architecture, and the Role cannot read that of its node. */
 export function describePlatformProblem(
-  { spec }: ContainerTask,
+  task: ContainerTask,
   { name, image }: ContainerDefinition,
 ): LocalProblem {
-  const platform = spec.instancePlatform ?? spec.platform;
+  const platform = getTaskPlatform(task);
   return {
     text: `The image of container ${name} does not run on the architecture of its node, which may differ from the task's (${platform})`,
     hint: `Use an image that supports the cluster's nodes: --image ${image}=<image>.`,
@@ -82,11 +84,10 @@ function findPullProblem(
   { reason, message }: { readonly reason: string; readonly message: string },
 ): LocalProblem | undefined {
   const { image: declared, unread } = definition;
-  const built = declared in task.owner.images ? undefined : task.owner.built?.[declared];
-  const image = task.owner.images[declared] ?? built ?? declared;
+  const { source, name: image } = selectImage(task, definition);
   const replace = `replace the image with --image ${declared}=<image>.`;
   const text = `The cluster cannot pull image ${image}: ${message}`;
-  if (built !== undefined)
+  if (source === 'built')
     return {
       text,
       hint: `Set --registry to a registry that the nodes can pull from, or ${replace}`,

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { readImports } from '../../../support/imports.ts';
 import { ROOT } from '../../../support/root.ts';
 
-test('importing the library loads only the descriptors and state of the container runtimes', () => {
+test('importing the library loads only the descriptors, state and plans of the container runtimes', () => {
   const loaded = new Set(['src/index.ts']);
   for (const file of loaded) {
     for (const { kind, specifier } of readImports(join(ROOT, file))) {
@@ -19,6 +19,7 @@ test('importing the library loads only the descriptors and state of the containe
       'src/runtime/backends/docker/backend.ts',
       'src/runtime/backends/kubernetes/backend.ts',
       'src/runtime/containers/state.ts',
+      'src/runtime/containers/task-plan.ts',
     ],
   );
 });
