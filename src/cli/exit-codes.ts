@@ -34,6 +34,7 @@ export function getExitCode({
   failsLikeBase,
   test,
 }: ResultDocument): number {
+  if (test?.status === 'skipped' && verdict === 'stable') return EXIT_CODES.undetermined;
   if (test && test.status !== 'passed' && (verdict === 'stable' || failsLikeBase))
     return EXIT_TEST_FAILED;
   if (failedOnUnchecked) return EXIT_CODES.undetermined;

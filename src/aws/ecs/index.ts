@@ -31,6 +31,7 @@ export type { EcsContext } from './context.ts';
 export { recordAlarmState } from './deployments/alarms.ts';
 export { computeTaskBounds } from './deployments/bounds.ts';
 export { stopServiceDeployment } from './deployments/deployment-operations.ts';
+export { keepOnlyTaskSet, startReplacementTaskSet } from './deployments/replacement-task-sets.ts';
 export type { Hang, Rollout, RolloutStatus } from './deployments/rollout.ts';
 export {
   getRolloutCounts,

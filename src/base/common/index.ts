@@ -67,6 +67,7 @@ export {
   forgetInputs,
   type InputObserver,
   observeInputs,
+  reportAssetDirectory,
   reportBuildDirectory,
   reportInput,
 } from './input-files.ts';
@@ -169,6 +170,7 @@ export {
 } from './random.ts';
 export { isDistinctive, type Redaction, redactValues } from './redact.ts';
 export { enableRegExpFallback } from './regexp-fallback.ts';
+export { digestSecret } from './secret-digests.ts';
 export {
   isSecretName,
   mayBeCutShort,

@@ -4,6 +4,8 @@ export interface InputObserver {
   add(file: string): void;
   /** Called before an image is built from a directory of the project. */
   addBuildDirectory?(directory: string): Promise<void>;
+  /** Called after a CDK app has copied an image asset from a directory. */
+  addAssetDirectory?(directory: string): Promise<void>;
   /** Called when a temporary directory is removed. */
   forget(directory: string): void;
 }
@@ -22,6 +24,10 @@ export function reportInput(file: string): void {
 
 export async function reportBuildDirectory(directory: string): Promise<void> {
   for (const observer of observers) await observer.addBuildDirectory?.(directory);
+}
+
+export async function reportAssetDirectory(directory: string): Promise<void> {
+  for (const observer of observers) await observer.addAssetDirectory?.(directory);
 }
 
 export function forgetInputs(directory: string): void {

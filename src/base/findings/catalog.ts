@@ -159,6 +159,7 @@ const CATALOG = {
   },
   'AWS-CALL-DENIED': { warning: 'risk', title: 'own', scenario: [] },
   'AWS-CALL-UNREACHABLE': { warning: 'risk', title: 'own', scenario: [] },
+  'EDIT-NOT-DEPLOYED': { warning: 'advice', title: 'own', scenario: [] },
   'TEST-FAILED': { warning: 'advice', title: 'own', scenario: [] },
   'JOB-FAILED': { warning: 'advice', title: 'own', scenario: [] },
   'TASK-NOT-RUN': { warning: 'advice', title: 'own', scenario: [] },

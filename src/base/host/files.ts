@@ -11,7 +11,9 @@ import { isWithin, resolve, toRealPath } from './paths.ts';
 import { logRead } from './read-log.ts';
 
 type FileKind = Pick<fs.Stats, 'isFile' | 'isDirectory' | 'isSymbolicLink'>;
-export type FileStats = FileKind & Pick<fs.Stats, 'size' | 'mtimeMs'> & { readonly mode?: number };
+export type FileStats = FileKind &
+  Pick<fs.Stats, 'size' | 'mtimeMs'> &
+  Partial<Pick<fs.Stats, 'mode' | 'ctimeMs'>>;
 export type DirectoryEntry = FileKind & { readonly name: string };
 
 type OptionalEntry = { readonly throwIfNoEntry: false };

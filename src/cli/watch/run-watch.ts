@@ -66,6 +66,10 @@ export async function runWatch(
   const removals = [
     observeInputs({
       forget: detector.forget,
+      // The settings in `cdk.json` decide about the directories in the project.
+      async addAssetDirectory(directory) {
+        if (!isWithin('.', directory)) await sources.add(directory);
+      },
       ...(flags.inPlace && { addBuildDirectory: sources.add }),
       add(file) {
         hasInputs = true;

@@ -4,7 +4,7 @@ import { findStack, listStackTree } from '../../cloudformation/engine/index.ts';
 import { buildFailedCheck, buildInterruptedCheck } from '../../output/result/index.ts';
 import { requireBackend } from '../../runtime/backends/backends.ts';
 import { createImageHolders } from '../../runtime/backends/image-holders.ts';
-import type { RuntimeKind } from '../../runtime/world/index.ts';
+import { type RuntimeKind, toDockerfileKey } from '../../runtime/world/index.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import { type DeployContext, resolveSettings } from '../planning/plan-stacks.ts';
 import type { StackTarget } from '../targets/targets.ts';
@@ -27,7 +27,7 @@ export async function buildImages(
   builds: readonly PlannedBuild[],
   runner: ContainerRunner,
 ): Promise<{ readonly targets: readonly StackTarget[] } | UnbuiltImages> {
-  if (builds.length === 0) return { targets };
+  if (builds.length === 0) return { targets: targets.map((one) => recordBuilds(one, [])) };
   const { built, failed } = await runBuilds(context, kind, targets, builds, runner);
   if (runner.interrupted)
     return { reports: targets.map(({ stackName }) => reportInterrupted(stackName)) };
@@ -35,7 +35,7 @@ export async function buildImages(
   if (first === undefined)
     return {
       targets: targets.map((item) =>
-        addBuiltImages(context, item, selectBuilt(built, item.stackName)),
+        addBuiltImages(context, recordBuilds(item, built), selectBuilt(built, item.stackName)),
       ),
     };
   const reports = [...new Set(failed.map(({ build }) => build.owner.stackName))].map((name) =>
@@ -46,6 +46,19 @@ export async function buildImages(
   );
   const localProblem = `image ${first.build.name} cannot be built on this machine: ${first.failure.message}`;
   return failed.every(isLocal) ? { reports, localProblem } : { reports };
+}
+
+/** A stack forgets an option that no container uses, such as one that `--image` has replaced. */
+function recordBuilds(target: StackTarget, built: readonly BuiltImage[]): StackTarget {
+  const keys = built.flatMap(({ build }) => build.uses ?? []).map(({ key }) => key);
+  const buildSources = target.buildSources?.filter(
+    ({ key, path }) => keys.includes(toDockerfileKey(key)) || target.lostSources?.includes(path),
+  );
+  return {
+    ...target,
+    currentBuilds: built.map(({ image }) => image),
+    ...(buildSources && { buildSources }),
+  };
 }
 
 export interface BuiltImage {

@@ -10,19 +10,32 @@ import {
   createEcs,
   type Ecs,
   type EcsContext,
+  EcsException,
+  findNextDeployment,
   type Hang,
+  keepOnlyTaskSet,
   type Rollout,
   type RolloutStatus,
+  type ServiceState,
+  startReplacementTaskSet,
   stopServiceDeployment,
 } from '../../aws/ecs/index.ts';
-import { type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
+import {
+  assertDefined,
+  type DeploymentId,
+  type ServiceArn,
+  type TaskDefinitionArn,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
 import { type FailureCause, listEventsOfType } from '../../base/events/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { getWaitLimitMs } from '../../cloudformation/resources/providers.ts';
 import type { SoundVersion } from '../../runtime/containers/index.ts';
 import { createEcsContext, getAccount, type World } from '../../runtime/world/index.ts';
-import { diagnoseLocalProblems, diagnoseOutage } from '../outcomes/findings.ts';
-import type { StackService } from '../outcomes/stack-services.ts';
+import { diagnoseLocalProblems, diagnoseOutage, diagnoseRejection } from '../outcomes/findings.ts';
+import { findActiveService, type StackService } from '../outcomes/stack-services.ts';
+import { describePlanChanges } from './outdated-findings.ts';
+import { findSuccessor, type OutdatedService } from './outdated-services.ts';
 import { prepareTaskStart, type TaskStart } from './task-start.ts';
 import type { StackWaiter } from './watcher.ts';
 import { isAtRest, recordUnprovenTasks, watchTasks } from './watcher.ts';
@@ -41,6 +54,8 @@ interface Deployment {
   readonly rollout?: Rollout;
   getState(): RolloutStatus['state'];
   findHang(): Hang | undefined;
+  /** Called when the new version has passed. */
+  complete?(): void;
   /** Returns to the images that worked. */
   rollBack(): void;
 }
@@ -48,17 +63,24 @@ interface Deployment {
 /** Resolves when the new tasks have passed their watch, or when the rollback has begun. */
 export async function forceDeployment(
   waiter: StackWaiter,
-  service: StackService,
+  service: OutdatedService,
 ): Promise<ForcedFailure | undefined> {
   const { world, stack: root, stabilizing, watching, note, isCutOff } = waiter;
   const { stack, logicalId, arn } = service;
   const ecs = createEcs(createEcsContext(world, toEnvironmentKey(stack.place)));
   const task = prepareTaskStart(world, service);
   if (task === undefined) return undefined;
-  note?.(
-    `Forcing a new deployment of ${logicalId}, because its images, test values or volumes have changed`,
-  );
+  note?.(`Forcing a new deployment of ${logicalId}, because ${describePlanChanges(service)}`);
   const deployment = beginDeployment(world, service);
+  if (deployment instanceof EcsException) {
+    const cause = { reason: deployment.message, source: 'handler' } as const;
+    return {
+      service,
+      cause,
+      isLocal: false,
+      findings: diagnoseRejection(world, service, deployment),
+    };
+  }
   const limitMs =
     world.nowMs + getWaitLimitMs(stabilizing, stack.resources[logicalId]?.properties ?? {});
   const isLate = (extraMs = 0): boolean => world.nowMs >= limitMs + extraMs + ecs.getDelayMs(arn);
@@ -83,7 +105,8 @@ export async function forceDeployment(
     watching.stop();
     if (!hasFailed()) recordUnprovenTasks(waiter, arn);
   }
-  if (isCutOff() || (isReady() && !hasFailed())) return undefined;
+  if (isCutOff()) return undefined;
+  if (isReady() && !hasFailed()) return void deployment.complete?.();
   const failure = describeFailure(world, ecs, service, task, deployment);
   const isOpen = !hasFailed() && !stabilizing.isSet;
   note?.(`The new version of ${logicalId} failed. Returning to the previous one`);
@@ -124,11 +147,23 @@ function describeFailure(
   };
 }
 
-function beginDeployment(world: World, { stack, arn }: StackService): Deployment {
+function beginDeployment(world: World, service: StackService): Deployment | EcsException {
+  const { stack, arn } = service;
   const key = toEnvironmentKey(stack.place);
   const account = getAccount(world, key);
   const context = createEcsContext(world, key);
   const sound = world.docker[key]?.soundVersions?.[arn];
+  const state = findActiveService(world, service);
+  const current = state && findNextDeployment(state);
+  if (state?.controller === 'CODE_DEPLOY' && current) {
+    const taskDefinition = findSuccessor(world, service, current.revision.taskDefinition);
+    return beginBlueGreenDeployment(
+      context,
+      state,
+      taskDefinition,
+      sound?.deployment ?? current.id,
+    );
+  }
   const appRunner = account.apprunner?.services[arn];
   return appRunner
     ? beginAppRunnerDeployment(createAppRunnerContext(account, context), appRunner, sound)
@@ -162,6 +197,30 @@ function beginEcsDeployment(
       else sound.deployment = force().deployment ?? '';
     },
   };
+}
+
+/** Stands for the deployment that a pipeline starts with CodeDeploy, without its hooks and its traffic shifting. */
+function beginBlueGreenDeployment(
+  context: EcsContext,
+  service: ServiceState,
+  taskDefinition: TaskDefinitionArn,
+  blue: string,
+): Deployment | EcsException {
+  const ecs = createEcs(context);
+  try {
+    const green = startReplacementTaskSet(context, service, taskDefinition);
+    const rollout = assertDefined(ecs.getCurrentRollout(service.arn), 'the service is active');
+    return {
+      rollout,
+      getState: () => (green.taskSet.stability === 'STEADY_STATE' ? 'steady' : 'in-progress'),
+      findHang: () => ecs.getRolloutStatus(rollout).hang(),
+      complete: () => keepOnlyTaskSet(context, service, green.id),
+      rollBack: () => keepOnlyTaskSet(context, service, blue as DeploymentId),
+    };
+  } catch (error) {
+    if (error instanceof EcsException) return error;
+    throw error;
+  }
 }
 
 function beginAppRunnerDeployment(

@@ -78,6 +78,7 @@ export async function planContainers(
     for (const text of describeUnbuilt(request, [...sources, ...oneOff])) request.note?.(text);
   const names = sources
     .flatMap(({ given, builds, image }) => given ?? ((builds.length === 0 && image) || []))
+    .concat(Object.values(request.localContainers ?? {}).flatMap(({ image }) => image ?? []))
     .filter((name) => !name.includes('{{'));
   const imageIds =
     request.ephemeral || names.length === 0

@@ -51,6 +51,8 @@ export interface StackReport extends AssumingReport {
   /** The models of nested stacks that no world holds, by stack name. */
   readonly nestedModels?: ReadonlyMap<string, StackModel>;
   readonly suppressed?: readonly Finding[];
+  /** The paths of the services whose previous version has worked in containers. */
+  readonly soundServices?: readonly string[];
   readonly placeholderImages?: readonly PlaceholderImage[];
 }
 

@@ -8,14 +8,11 @@ import {
   type SkippedStack,
 } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
-import type { StackSettings, World } from '../../runtime/world/index.ts';
+import { getServicePath } from '../../runtime/loop/known-images.ts';
+import { isStackStopped, type StackSettings, type World } from '../../runtime/world/index.ts';
 import { changesImages, type EarlierWorld, trackEarlierWorld } from '../checks/next-tasks/reach.ts';
-import {
-  compareServices,
-  keepSoundVersions,
-  listOutdatedServices,
-  releaseSoundVersions,
-} from '../containers/outdated-services.ts';
+import { compareServices, listOutdatedServices } from '../containers/outdated-services.ts';
+import { keepSoundVersions, releaseSoundVersions } from '../containers/sound-versions.ts';
 import { describeRejection } from '../documents/rejection.ts';
 import {
   addConnectionLoss,
@@ -202,7 +199,10 @@ async function applyStack(
     const isUntried = isScenarioUntried(plan, settings.scenario, stored);
     const marked: StackSettings = isUntried ? { ...settings, isScenarioUntried: true } : settings;
     const running = isRealTime(session.world) ? plan.existing : undefined;
-    if (running) keepSoundVersions(session.world, running);
+    const sound = running ? keepSoundVersions(session.world, running) : [];
+    const soundServices = sound.map((one) =>
+      getServicePath(session.world, one.stack, one.logicalId),
+    );
     const done = await executePlan(context, session, marked, plan, runner);
     const live = getLiveStack(done);
     if (live && isRealTime(session.world)) releaseSoundVersions(session.world, live);
@@ -212,7 +212,7 @@ async function applyStack(
       getLiveStack(done),
       plan.protection ?? target.protection ?? readProtection(context.request),
     );
-    return done;
+    return sound.length > 0 ? { ...done, soundServices } : done;
   } catch (error) {
     // The rejection only surfaced once the dependencies were deployed. They are kept.
     if (!(error instanceof UserError)) throw error;
@@ -250,6 +250,8 @@ async function executePlan(
   }
   if (step !== 'nothing' || existing === undefined) {
     const type = toChangeSetType(step);
+    // An update waits only for the services that it changes.
+    const isResumed = step === 'update' && isStackStopped(world, existing);
     const plan = { ...toCreateRequest(planned, request), type, settings, assumptions, changes };
     const ended = await runner.run(
       session,
@@ -264,18 +266,19 @@ async function executePlan(
           context.onServing &&
           isRealTime(world) &&
           isFinal &&
-          compareServices(world, stack).length === 0
+          !isResumed &&
+          compareServices(world, stack, context.known).length === 0
         )
           context.onServing({ world, stack });
       },
     );
-    const isOutdated =
+    const mustSettle =
       step === 'update' &&
       isRealTime(world) &&
       ended.result.verdict === 'stable' &&
       !isAborted(runner) &&
-      (await listOutdatedServices(world, ended.stack)).length > 0;
-    if (!isOutdated) return { ...ended, ...common, ended };
+      (isResumed || (await listOutdatedServices(world, ended.stack, context.known)).length > 0);
+    if (!mustSettle) return { ...ended, ...common, ended };
     const { result, findings } = await runner.settle(session, ended.stack, seed);
     return {
       ...ended,

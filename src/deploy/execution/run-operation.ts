@@ -199,7 +199,13 @@ export function createRunner(
     const onBlocked = () => {
       isBlocked = true;
     };
-    return { ...shared, watching, onBlocked, abandonsOnInterrupt: options.ephemeral === true };
+    return {
+      ...shared,
+      watching,
+      known,
+      onBlocked,
+      abandonsOnInterrupt: options.ephemeral === true,
+    };
   };
   let { hasManyStacks = false } = options;
   const loop = createWorldLoop(progress, () => hasManyStacks);

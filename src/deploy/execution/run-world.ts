@@ -2,6 +2,7 @@ import { addMs, type EpochMs } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import type { RuntimeConnection } from '../../runtime/backends/backend.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
+import type { SensitiveValues } from '../../runtime/backends/sensitive-values.ts';
 import { simulatedConnection } from '../../runtime/backends/simulation/connection.ts';
 import { createInbox, type Inbox } from '../../runtime/loop/inbox.ts';
 import { type Controller, runUntil } from '../../runtime/loop/loop.ts';
@@ -24,6 +25,8 @@ export interface RunContext {
   readonly connection: RuntimeConnection;
   readonly clock: WorkspaceClock;
   readonly watching?: TaskWatch;
+  /** Set if the world runs containers. */
+  readonly known?: SensitiveValues;
   /** After Ctrl-C, do not wait for the operation to end. */
   readonly abandonsOnInterrupt?: boolean;
   isInterrupted(): boolean;

@@ -31,7 +31,8 @@ import {
   type World,
 } from '../../runtime/world/index.ts';
 import type { ForcedFailure } from '../containers/forced-deployment.ts';
-import { describeUndeployedImages, listOutdatedServices } from '../containers/outdated-services.ts';
+import { describeUndeployedVersion } from '../containers/outdated-findings.ts';
+import { adoptSecrets, listOutdatedServices } from '../containers/outdated-services.ts';
 import { createWaitNotes } from '../containers/wait-notes.ts';
 import { isAtRest } from '../containers/watcher.ts';
 import { getCurrentServices } from '../outcomes/diagnosis-context.ts';
@@ -70,7 +71,8 @@ export async function settleServices(
   const { tasks = {} } = world.docker[toEnvironmentKey(stack.place)] ?? {};
   const earlierTasks = new Set(Object.keys(tasks));
   setStackStopped(world, stack, false);
-  const outdated = await listOutdatedServices(world, stack);
+  const outdated = await listOutdatedServices(world, stack, context.known);
+  const undeployed = outdated.flatMap((one) => describeUndeployedVersion(world, one));
   const forced = outdated.filter(({ canForce }) => canForce);
   const subject = { session, context, stack, observe: (): void => notes.update() };
   const waiter = createStackWaiter(loop, subject);
@@ -164,10 +166,11 @@ export async function settleServices(
       ...blocks,
       ...outcomes.flatMap(({ findings }) => findings),
       ...failures.flatMap(({ findings }) => findings),
-      ...outdated.flatMap(describeUndeployedImages),
+      ...undeployed,
     ],
     assumptions: [
       ...listStackAssumptions(world, stack),
+      ...adoptSecrets(world, stack, context.known),
       ...members.flatMap((member) => listListenerAssumptions(world, member.stack)),
     ],
   };

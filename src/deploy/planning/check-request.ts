@@ -1,6 +1,7 @@
 import { checkResources, lintTemplate, runLintPass } from '../../analysis/lint/index.ts';
 import {
   deriveSeed,
+  digestSecret,
   type Environment,
   formatArn,
   indexOrigins,
@@ -32,7 +33,6 @@ import { describeRejection } from '../documents/rejection.ts';
 import { assignToTarget } from '../documents/template-paths.ts';
 import { validateAnnotations } from '../targets/cdk/annotations.ts';
 import type { StackTarget } from '../targets/targets.ts';
-import { digestSecret } from '../workspace/secret-digests.ts';
 import { describeRetainedParameters, needsRecreation } from '../workspace/stored-parameters.ts';
 import { getRegistry } from '../workspace/transaction.ts';
 import { createLookups, type LookupAssumptions } from './lookups.ts';

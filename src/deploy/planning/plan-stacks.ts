@@ -218,10 +218,9 @@ function rememberNoEcho({ known }: DeployContext, hidden: NoEchoValues): void {
  */
 export function resolveSettings(context: DeployContext, target: StackTarget): StackSettings {
   const { request, scenario } = context;
-  const { stackName, place } = target;
-  const { engine, settings, kind } = getSession(context, target).world;
-  const existing = findStack(engine, place, stackName);
-  const deployed = existing === undefined ? undefined : settings[existing.stackId];
+  const { stackName } = target;
+  const { kind } = getSession(context, target).world;
+  const deployed = findSavedSettings(context, target);
   const stored = target.settings ?? deployed;
   const formerOutputs = target.formerOutputs ?? stored?.formerOutputs;
   const images = { ...stored?.substitutions?.images, ...target.files.substitutions?.images };
@@ -243,6 +242,9 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
     ...(target.profiles && { profiles: target.profiles }),
     ...((request.invent || target.invents) && { invents: true }),
     ...(formerOutputs && { formerOutputs }),
+    ...(target.assembly && { assembly: target.assembly }),
+    ...((target.isAdded ?? (target.isDependency && stored?.isAdded)) && { isAdded: true }),
+    ...(request.purpose?.kind === 'project-deploy' && { hasProjectSettings: true }),
     ...((request.assumeExisting ?? target.existsOnAws ?? stored?.existing) && {
       existing: { ...stored?.existing },
     }),
@@ -253,9 +255,26 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
   };
 }
 
+export function findSavedSettings(
+  { tx }: Pick<DeployContext, 'tx'>,
+  { place, stackName }: StackTarget,
+): StackSettings | undefined {
+  const world = tx.findSession(place, stackName)?.world;
+  const existing = world && findStack(world.engine, place, stackName);
+  return existing && world?.settings[existing.stackId];
+}
+
 function resolveContainerSettings(
   { tx, request, known }: DeployContext,
-  { builtImages, givenImages = [], imageIds, invents, parameters, stackName }: StackTarget,
+  {
+    builtImages,
+    buildSources,
+    givenImages = [],
+    imageIds,
+    invents,
+    parameters,
+    stackName,
+  }: StackTarget,
   stored: ContainerSettings | undefined,
 ): ContainerSettings {
   const { publish, images, awsEndpoint, builds = {}, registry = stored?.registry } = request;
@@ -295,6 +314,7 @@ function resolveContainerSettings(
     ...(built && { built }),
     ...(givenParameters.length > 0 && { givenParameters }),
     ...omitUndefined({
+      buildSources: buildSources ?? stored?.buildSources,
       imageIds: imageIds ?? stored?.imageIds,
       entriesDigest: request.localContainers ? entriesDigest : stored?.entriesDigest,
       entriesSource: request.localContainers

@@ -32,6 +32,7 @@ const DEPLOY = [
   'pipeline-definitions',
   'unused-scenario',
   'smoke-test',
+  'saved-sources',
   'unstarted-tasks',
   'suppressions',
   'fixes',

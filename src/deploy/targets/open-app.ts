@@ -2,6 +2,7 @@ import { type ContainerEntries, toObject, UserError } from '../../base/common/in
 import { existsSync, join } from '../../base/host/index.ts';
 import { readContextSubnets } from '../../input/assembly/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
+import type { DeployRequest } from '../requests/index.ts';
 import { addGivenImages, markUnusedImages } from './given-images.ts';
 import { addImageProfiles, describeUnusedDockerfiles } from './image-profiles.ts';
 import { addLookedUpParameters } from './looked-up-parameters.ts';
@@ -22,7 +23,10 @@ export interface DockerProject {
   listLinkedStacks(): Promise<readonly StackTarget[]>;
   /** Includes those that nothing deploys. */
   readonly templates: readonly Pick<StackTarget['template'], 'file' | 'body'>[];
-  addBuilds(stacks: readonly StackTarget[]): Promise<readonly StackTarget[]>;
+  addBuilds(
+    stacks: readonly StackTarget[],
+    dockerfiles?: DeployRequest['dockerfiles'],
+  ): Promise<readonly StackTarget[]>;
 }
 
 type AppOptions = TargetOptions & {

@@ -46,6 +46,7 @@ export function collectSensitiveValues(
   return {
     hidden: {},
     secrets: readSecrets(secretsFile),
+    ...(secretsFile !== undefined && { hasSecretsFile: true }),
     lookedUp: Object.assign({}, ...stacks.map((one) => one.lookedUpParameters)),
     containers: localContainers,
     ...(invent && { invented: new Map() }),

@@ -43,7 +43,13 @@ import {
 } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { parseTemplate, type Template } from '../../input/template/index.ts';
-import type { ImageBuilds, StackProtection, StackSettings } from '../../runtime/world/index.ts';
+import type {
+  AssemblyRecord,
+  BuildSource,
+  ImageBuilds,
+  StackProtection,
+  StackSettings,
+} from '../../runtime/world/index.ts';
 import type { DiffRequest, WithDefaults } from '../requests/index.ts';
 import { type AnnotationOptions, listAnnotationFindings } from './cdk/annotations.ts';
 import { toDisplayPath } from './display-path.ts';
@@ -121,6 +127,15 @@ export interface StackTarget {
   readonly pipelineDefinitions?: readonly PipelineDefinition[];
   /** The local names of the images that were built for the stack. */
   readonly builtImages?: { readonly [image: string]: string };
+  /** The local names of the images that this command has built, or found up to date. */
+  readonly currentBuilds?: readonly string[];
+  /** The `--dockerfile` and `--build` options of this command and of earlier ones. */
+  readonly buildSources?: readonly BuildSource[];
+  /** The paths of those that no longer exist. */
+  readonly lostSources?: readonly string[];
+  readonly assembly?: AssemblyRecord;
+  /** Set if `deploy` adds the stack by itself, because another one needs it. */
+  readonly isAdded?: true;
   /** The containers whose image the command names, also in nested stacks. */
   readonly givenImages?: readonly GivenImage[];
   /** Describes each container, if the command has an image option. */

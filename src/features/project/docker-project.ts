@@ -42,7 +42,13 @@ export function toDockerProject(request: ProjectRequest, found: ProjectTarget): 
       file: resolveProjectPath(project, stack.template),
       body: template.body,
     })),
-    addBuilds: (stacks) => addImages(stacks.map(omitProjectProfiles), request, found, 'docker'),
+    addBuilds: (stacks, dockerfiles) =>
+      addImages(
+        stacks.map(omitProjectProfiles),
+        { ...request, ...(dockerfiles && { dockerfiles }) },
+        found,
+        'docker',
+      ),
   };
 }
 

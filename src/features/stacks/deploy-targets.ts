@@ -24,6 +24,7 @@ import type { PlannedDeployment } from './plan-deployment.ts';
 import { planDeployment, reportRejection, seedAndPlan } from './plan-deployment.ts';
 import type { StackRun } from './run-plans.ts';
 import { buildDeployResult, concludeRun, joinRuns, resumePending, runStacks } from './run-plans.ts';
+import { refuseClashingCopy } from './second-copy.ts';
 
 export async function deployTargets(
   given: DeployContext,
@@ -52,6 +53,7 @@ export async function deployTargets(
       planned = await planDeployment(context, needed.targets, runner);
     }
     if ('result' in planned) return planned;
+    await refuseClashingCopy(context, planned.targets);
     const { plan, choice } = planned;
     const { kind, ...inContainers } = await confirmRuntime(context, plan, choice, reportRuntime);
     if (inContainers.all.length === 0) return simulate(context, planned, choice.fallback, runner);

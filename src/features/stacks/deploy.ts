@@ -5,7 +5,7 @@ import { markInterrupted } from '../../deploy/documents/result-document.ts';
 import { describesAccount } from '../../deploy/pipeline/unread-facts.ts';
 import { validateWarningOptions } from '../../deploy/pipeline/warning-policy.ts';
 import type { RuntimeChoice } from '../../deploy/planning/choose-runtime.ts';
-import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
+import { type DeployContext, findSavedSettings } from '../../deploy/planning/plan-stacks.ts';
 import {
   DEFAULTS,
   type DeployRequest,
@@ -31,6 +31,7 @@ import { validateOptions } from './deploy-options.ts';
 import { hadPlaceholders } from './deploy-runtime.ts';
 import { deployTargets } from './deploy-targets.ts';
 import { seedAndPlan } from './plan-deployment.ts';
+import type { SourcedTargets } from './saved-builds.ts';
 
 export async function runDeploy(
   workspace: Workspace,
@@ -82,7 +83,9 @@ export async function deployOnce(
       const targets = await openApp(input, scenario);
       return await deployOnFacts(workspace, input, { ...targets, scenario }, deployOnce);
     }
-    const { stacks: named, notes: messages } = opened ?? (await openApp(input, scenario));
+    const found = opened ?? (await openApp(input, scenario));
+    const { stacks: named, notes: messages } = found;
+    const synthesized = 'appEnvironment' in found;
     const coverage = request.stacks.length > 0 ? 'selected' : 'all';
     // `check` reviews the scenario for all its stacks, and a base lacks what the change adds.
     const reviewed = runsStage(request, 'unused-scenario') ? request.scenario : undefined;
@@ -104,8 +107,9 @@ export async function deployOnce(
       } as const;
       if (tx.worlds.some(({ movedStacks }) => movedStacks))
         await (await import('./docker/move-stacks.ts')).completeMoves(context);
-      const targets = await addRegistryProfiles(context, stacks);
-      const { result, ...outcome } = await deployTargets(context, targets, notes.runtime);
+      const sourced = await recallSources(context, stacks, synthesized);
+      const targets = await addRegistryProfiles(sourced.context, sourced.targets);
+      const { result, ...outcome } = await deployTargets(sourced.context, targets, notes.runtime);
       const inventions = [...result.inventions, ...(known.invented?.values() ?? [])];
       const ended = { ...outcome, result: { ...result, inventions } };
       const undeclared = Object.keys(request.parameterOverrides).filter(
@@ -118,6 +122,27 @@ export async function deployOnce(
   } finally {
     notes.end();
   }
+}
+
+/** Relates the inputs to those of earlier deployments. A throwaway account has none. */
+async function recallSources(
+  context: DeployContext,
+  stacks: readonly StackTarget[],
+  isSynthesized: boolean,
+): Promise<SourcedTargets> {
+  const { ephemeral, dockerfiles, builds } = context.request;
+  if (!runsStage(context.request, 'saved-sources')) return { context, targets: stacks };
+  const assemblies =
+    stacks.some(({ artifact }) => artifact) && (isSynthesized || !ephemeral)
+      ? await import('./assembly-sources.ts')
+      : undefined;
+  const targets = (await assemblies?.trackAssembly(context, stacks, isSynthesized)) ?? stacks;
+  const saved = targets.flatMap(
+    (one) => findSavedSettings(context, one)?.containers?.buildSources ?? [],
+  );
+  if (ephemeral || saved.length + Object.keys({ ...dockerfiles, ...builds }).length === 0)
+    return { context, targets };
+  return (await import('./saved-builds.ts')).restoreBuildOptions(context, targets, saved);
 }
 
 async function addRegistryProfiles(

@@ -2,8 +2,8 @@
 
 import { type EnvironmentKey, toEnvironmentKey, UserError } from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
-import { keepLastTasks } from '../../deploy/containers/outdated-services.ts';
 import { createSlowStepNotes } from '../../deploy/containers/slow-steps.ts';
+import { keepLastTasks } from '../../deploy/containers/sound-versions.ts';
 import { isAtRest } from '../../deploy/containers/watcher.ts';
 import { createRunner } from '../../deploy/execution/run-operation.ts';
 import { DEFAULTS, type Listing, type StopRequest } from '../../deploy/requests/index.ts';

@@ -47,7 +47,7 @@ export {
   listRevertedAncestors,
   readHistory,
 } from './git-ancestors.ts';
-export { findRepository } from './git-index.ts';
+export { findRepository, listTrackedPaths } from './git-index.ts';
 export { isCheckedOutWithLf } from './git-line-endings.ts';
 export {
   countCommitsBehind,

@@ -9,7 +9,8 @@ type UncheckedEntry = ReturnType<typeof listUncheckedEntries>[number];
 export function findAlert(result: ResultDocument): string | undefined {
   const { verdict, failsLikeBase, diagnosis, stacks, runtime } = result;
   if (runtime.kind === 'aws' || (verdict !== 'stable' && !failsLikeBase)) return undefined;
-  if (hasFailedTest(result)) return 'TEST FAILED';
+  if (hasFailedTest(result))
+    return result.test?.status === 'skipped' ? 'NOT TESTED' : 'TEST FAILED';
   const added = diagnosis.filter((one) => one.severity === 'warning' && one.introduced !== false);
   if (added.some(({ stopsTasks }) => stopsTasks === 'running')) return 'SERVICE DOWN';
   if (added.some(({ stopsTasks }) => stopsTasks === 'next')) return 'SERVICE AT RISK';

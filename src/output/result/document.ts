@@ -88,7 +88,7 @@ export interface ResultDocument {
 
 /** How the user's own test ended. Its text is masked. */
 export interface TestResult {
-  /** A test is `skipped` if a stack did not deploy. It has also `failed` if it caused a call that AWS would deny. */
+  /** A test is `skipped` if the new version does not run. It has also `failed` after a crash, or a call that AWS would deny. */
   readonly status: 'passed' | 'failed' | 'timed-out' | 'interrupted' | 'skipped';
   /** Completes the sentence "The test", unless it has passed. */
   readonly reason?: string;

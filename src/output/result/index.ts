@@ -130,7 +130,7 @@ export {
 } from './proof.ts';
 export { addRisks, isUpdateCost } from './risks.ts';
 export type { Schedule } from './schedule.ts';
-export { addTestResult, describeWithheldOutputs, hasFailedTest } from './smoke-test.ts';
+export { addTestResult, describeWithheldOutputs, hasFailedTest, skipTest } from './smoke-test.ts';
 export {
   changesNothing,
   createStackReview,

@@ -3,38 +3,55 @@
 import { findErrorLines, isGuess, summarizeOutput } from '../../base/common/index.ts';
 import type { EvidenceResult, FindingResult, ResultDocument, TestResult } from './document.ts';
 
-const SKIPPED: TestResult = {
-  status: 'skipped',
-  reason: 'did not run, because a stack did not deploy',
-  seconds: 0,
-  output: [],
-  logs: [],
-  withheldOutputs: [],
-};
+/** @param cause - Completes a sentence after "because" */
+export function skipTest(cause: string): TestResult {
+  const reason = `did not run, because ${cause}`;
+  return { status: 'skipped', reason, seconds: 0, output: [], logs: [], withheldOutputs: [] };
+}
 
 export function hasFailedTest({ test }: Pick<ResultDocument, 'test'>): boolean {
   return test !== undefined && test.status !== 'passed';
 }
 
 /** The findings of a failed test are errors, which leave the verdict as it is. */
-export function addTestResult(result: ResultDocument, ended: TestResult = SKIPPED): ResultDocument {
-  const denied = result.diagnosis.filter(
-    (one) => ended !== SKIPPED && one.causedByTest && !one.restsOn?.some(isGuess),
+export function addTestResult(
+  result: ResultDocument,
+  ended: TestResult = skipTest('a stack did not deploy'),
+): ResultDocument {
+  const caused = result.diagnosis.filter(
+    (one) => ended.status !== 'skipped' && one.causedByTest && !one.restsOn?.some(isGuess),
   );
   const diagnosis = result.diagnosis.map(
-    (one): FindingResult => (denied.includes(one) ? { ...one, severity: 'error' } : one),
+    (one): FindingResult => (caused.includes(one) ? { ...one, severity: 'error' } : one),
   );
-  if (ended.status === 'passed' && denied.length > 0) {
-    const reason = 'caused a call that would fail on AWS';
+  const crash = caused.find(({ code }) => code === 'CONTAINER-EXITED');
+  if (ended.status === 'passed' && caused.length > 0) {
+    const reason = crash
+      ? `failed, because a container of ${crash.logicalId} crashed meanwhile`
+      : 'caused a call that would fail on AWS';
     return { ...result, diagnosis, test: { ...ended, status: 'failed', reason } };
   }
-  const hasFailed = ended.status === 'failed' || ended.status === 'timed-out';
-  const { stackName = '' } = result.stacks.findLast(({ parent }) => parent === null) ?? {};
-  return {
-    ...result,
-    diagnosis: hasFailed ? [...diagnosis, describeFailedTest(ended, stackName)] : diagnosis,
-    test: ended,
-  };
+  if (ended.status !== 'failed' && ended.status !== 'timed-out')
+    return { ...result, diagnosis, test: ended };
+  const failure = describeFailedTest(
+    ended,
+    (crash ?? caused[0])?.stackName ?? findTestedStack(result, ended),
+  );
+  return { ...result, diagnosis: [...diagnosis, failure], test: ended };
+}
+
+/** Prefers the stack whose task logged an error during the test, and then any with a service. */
+function findTestedStack({ stacks }: ResultDocument, { logs }: TestResult): string {
+  const failing = logs.filter(({ lines }) => findErrorLines(lines).length > 0);
+  const found =
+    stacks.find(({ services }) =>
+      services.some(({ tasks }) =>
+        tasks.some(({ taskArn }) => failing.some(({ task }) => taskArn.endsWith(`/${task}`))),
+      ),
+    ) ??
+    stacks.findLast(({ parent, services }) => parent === null && services.length > 0) ??
+    stacks.findLast(({ parent }) => parent === null);
+  return found?.stackName ?? '';
 }
 
 export function describeWithheldOutputs(keys: readonly string[]): string {

@@ -7,6 +7,8 @@ export interface SensitiveValues {
   hidden: NoEchoValues;
   /** Secrets and SSM parameters from `--secrets-file`, by name or ARN. */
   readonly secrets: { readonly [name: string]: string };
+  /** Without `--secrets-file`, the values that running tasks got from it are unknown. */
+  readonly hasSecretsFile?: true;
   /** The SSM parameters that a CDK app has looked up. The file and the stacks take precedence. */
   readonly lookedUp?: { readonly [name: string]: string };
   /** If set, values that no stack or file defines get placeholders, which are collected here. */

@@ -1,7 +1,6 @@
 /** Local replacements for what AWS provides to tasks that run in containers. */
 
 export { lacksEmulator } from './aws/service.ts';
-export { markTestStart } from './aws/task-calls.ts';
 export { NO_EMULATOR } from './aws/variables.ts';
 export { mergeAccounts } from './data/account.ts';
 export { toClientCommand } from './data/clients.ts';

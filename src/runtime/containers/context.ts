@@ -4,6 +4,7 @@ import type { HostPort } from './host-ports.ts';
 import type { StateIdentity } from './labels.ts';
 import type {
   ContainerEffect,
+  ContainerExit,
   ContainerRuntimeState,
   ContainerStackOptions,
   ContainerTask,
@@ -67,8 +68,17 @@ export interface ContainerStepContext {
   /** For messages. Docker by default. */
   readonly runtimeName?: string;
   getStackOptions(owner: WorkloadOwner | null, spec: WorkloadSpec): ContainerStackOptions;
+  /** Also called if a restart policy then restarts the container. */
+  onEssentialExit?(exit: EssentialExit): void;
   /** Queues an effect, which starts after the current iteration. */
   request(effect: ContainerEffect): void;
+}
+
+/** An essential container that ended by itself, or was stopped from outside. */
+export interface EssentialExit {
+  readonly task: ContainerTask;
+  readonly container: string;
+  readonly exit: ContainerExit;
 }
 
 /** What this command's health checks have found out about a target. */

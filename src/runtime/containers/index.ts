@@ -57,6 +57,7 @@ export type {
   ConfiguredTask,
   ContainerStepContext,
   DriverContext,
+  EssentialExit,
   OutputLine,
   TrackedTask,
 } from './context.ts';

@@ -116,6 +116,10 @@ export interface DataVolume {
   hasFile?: true;
   /** The names by which tasks have referred to the server. */
   hosts?: readonly string[];
+  /** When the volume was given to the resource. */
+  readonly claimedAtMs?: EpochMs;
+  /** When the operation began that replaced or removed the resource. */
+  droppedAtMs?: EpochMs;
   /** The resource has left its stack, and the user has been told that its data remains. */
   isKept?: true;
   /** The key that its resource's identity gives, if that is not its own. Null if no resource may use it. */
@@ -247,6 +251,10 @@ export interface ContainerTask {
   retrying?: RetryLoop | undefined;
   /** Set when the task has been prepared. */
   dependencies?: TaskDependencies;
+  /** Identifies what it got from `--secrets-file`. Absent in the tasks of release 0.9.0 and earlier. */
+  secretsDigest?: string | undefined;
+  /** Likewise for the secrets and SSM parameters of the stacks. As on AWS, a change restarts nothing. */
+  stackSecretsDigest?: string;
   /** The keys of volumes that it still uses, although their resources have been given others. */
   displacedVolumes?: readonly string[];
   /** The distinct calls that its containers had made to the AWS emulator at the last report. */

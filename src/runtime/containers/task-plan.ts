@@ -5,15 +5,21 @@ import { computeDigest } from '../../base/common/index.ts';
 import type { ContainerTask, ImageVersion } from './state.ts';
 
 /** The parts of a task that decide its plan. */
-export type TaskInputs = Pick<ContainerTask, 'spec' | 'owner' | 'local' | 'displacedVolumes'>;
+export type TaskInputs = Pick<
+  ContainerTask,
+  'spec' | 'owner' | 'local' | 'displacedVolumes' | 'secretsDigest'
+>;
 
 /** A part that is undefined is unknown, and no change. */
 export interface TaskPlan {
+  readonly taskDefinition: string;
   /** By container. */
   readonly images: { readonly [container: string]: ImageVersion };
   readonly platform: string;
   /** A digest of the configuration's entries, or an empty string. */
   readonly testValues: string;
+  /** A digest of the values of `--secrets-file`, or an empty string. */
+  readonly secrets: string | undefined;
   /** The volumes that it uses in place of those of its resources. */
   readonly volumes: readonly string[];
   /** Whether it has every server that it uses. */
@@ -58,9 +64,11 @@ export function planTask(task: TaskInputs, hasServers = true): TaskPlan {
     return [container.name, version];
   });
   return {
+    taskDefinition: task.spec.taskDefinition,
     images: Object.fromEntries(images),
     platform: getTaskPlatform(task),
     testValues: task.owner.entriesDigest ?? '',
+    secrets: task.secretsDigest,
     volumes: task.displacedVolumes ?? [],
     hasServers,
   };

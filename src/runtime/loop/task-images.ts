@@ -64,6 +64,7 @@ export function getLatestOptions(
     replacements,
     usesProject,
     entriesSource,
+    buildSources,
     givenParameters,
     inventsSecrets,
     acceptsPlaceholders,

@@ -47,7 +47,10 @@ export {
   listAllStacks,
 } from './stacks.ts';
 export { isStackStopped, setStackStopped } from './stopped-stacks.ts';
+export { getTestWindow, setTestWindow, type TestedExit } from './test-window.ts';
 export type {
+  AssemblyRecord,
+  BuildSource,
   ChangeSet,
   ClientSignal,
   ClockSegment,

@@ -317,8 +317,28 @@ export interface StackSettings {
   /** The imports of the project's stacks that a check does not simulate. */
   readonly importers?: readonly { readonly stackName: string; readonly exportName: string }[];
   readonly containers?: ContainerSettings;
+  readonly assembly?: AssemblyRecord;
+  /** Set until the user deploys the stack, if `deploy` has added it by itself. */
+  readonly isAdded?: true;
+  /** Set if it was last deployed with `--environment` or `--config`, which can name it. */
+  readonly hasProjectSettings?: true;
   /** The outputs of the stack before it moved to Docker, which a command can still pass to other stacks. */
   readonly formerOutputs?: Stack['outputs'];
+}
+
+/** The sources of a CDK app when its assembly was first deployed. */
+export interface AssemblyRecord {
+  /** Changes whenever the manifest is written. */
+  readonly stamp: string;
+  readonly sourcesDigest: string;
+}
+
+/** A `--dockerfile` or `--build` option. */
+export interface BuildSource {
+  readonly option: 'dockerfiles' | 'builds';
+  readonly key: string;
+  /** Relative to the project. */
+  readonly path: string;
 }
 
 export interface ImageBuilds {
@@ -340,6 +360,8 @@ export interface ContainerSettings {
   readonly replacements?: readonly ImageReplacement[];
   /** The local names of the template's images that were built on this machine. */
   readonly built?: { readonly [image: string]: string };
+  /** The options from which each deployment builds images again. */
+  readonly buildSources?: readonly BuildSource[];
   /** The IDs that the local images had at the last deployment, by name. */
   readonly imageIds?: { readonly [image: string]: string };
   /** A digest of the configuration's entries for containers. */

@@ -538,6 +538,8 @@ AWS-CALL-DENIED:
               Action: [sqs:ReceiveMessage, sqs:DeleteMessage] #c
               Resource: !GetAtt Jobs.Arn
 
+EDIT-NOT-DEPLOYED: { reason: The warning compares the files with an earlier deployment }
+
 TEST-FAILED: { reason: The test is a command of the user's }
 
 JOB-FAILED: { reason: Only a real container shows the error }

@@ -39,25 +39,34 @@ export function createTaskSet(context: EcsContext, request: JsonObject): TaskSet
   const effective = { ...(usesLaunchType ? { launchType: service.launchType } : {}), ...request };
   const definition = resolveServiceDefinition(context, effective);
   const tags = parseValidTags(request);
+  const set = addTaskSet(context, service, createServiceRevision(definition, request), {
+    externalId: asText(request['externalId']) ?? null,
+    launchType: getRequestLaunchType(effective),
+    scalePercent,
+  });
+  setTags(context.state, set.taskSet.arn, tags);
+  recordClientToken(context.state, request['clientToken'], set.taskSet.arn);
+  return set;
+}
+
+export function addTaskSet(
+  context: EcsContext,
+  service: ServiceState,
+  revision: TaskSet['revision'],
+  facts: Parameters<typeof createTaskSetState>[4],
+): TaskSet {
   const id = generateDeploymentId(context.random);
-  const { nowMs, env, state } = context;
   const set: TaskSet = {
-    ...createDeployment(id, createServiceRevision(definition, request), context),
+    ...createDeployment(id, revision, context),
     status: 'ACTIVE',
     rolloutState: null, // ECS rule 2.6
     rolloutStateReason: null,
-    taskSet: createTaskSetState(service, id, env, nowMs, {
-      externalId: asText(request['externalId']) ?? null,
-      launchType: getRequestLaunchType(effective),
-      scalePercent,
-    }),
+    taskSet: createTaskSetState(service, id, context.env, context.nowMs, facts),
   };
   pruneStoppedGroups(context, service);
   service.deployments.unshift(set);
   service.steady = false;
-  setTags(state, set.taskSet.arn, tags);
-  recordClientToken(state, request['clientToken'], set.taskSet.arn);
-  markDirty(state, service);
+  markDirty(context.state, service);
   return set;
 }
 

@@ -9,6 +9,7 @@ import type { ApplicationCall } from '../../../runtime/containers/index.ts';
 import {
   createEcsContext,
   findStackResource,
+  getTestWindow,
   isUndeleted,
   type ReplayedCall,
   toQualifiedStackName,
@@ -22,20 +23,23 @@ export interface ResolvedCall extends ApplicationCall {
   readonly target?: NamedResource;
 }
 
-/** Lists the calls of the tasks that are running. Those of a task that stops are outdated. */
+/** Lists the calls of the tasks that are running. Those of a task that stops are outdated, unless the test ended it. */
 export function listObservedCalls(world: World): readonly ReplayedCall[] {
   if (world.seen !== undefined) return world.seen.calls ?? [];
-  return Object.entries(world.docker).flatMap(([key, { tasks }]) => {
-    if (!Object.values(tasks).some(({ awsCalls }) => awsCalls)) return [];
-    const resources = indexResources(world);
-    return listRunningTasks(world, key as EnvironmentKey).flatMap(({ task, owner }) => {
-      const service = owner === null ? undefined : findResourcePath(world, owner);
-      if (service === undefined) return [];
-      return (tasks[task]?.awsCalls ?? []).map((call) => ({
-        service,
-        ...replaceArn(call, resources),
-      }));
-    });
+  const running = Object.entries(world.docker).flatMap(([key, { tasks }]) =>
+    Object.values(tasks).some(({ awsCalls }) => awsCalls)
+      ? listRunningTasks(world, key as EnvironmentKey).flatMap(({ task }) => tasks[task] ?? [])
+      : [],
+  );
+  const tested = getTestWindow(world)?.exits.map(({ task }) => task) ?? [];
+  const callers = [...new Set([...running, ...tested])].filter(({ awsCalls }) => awsCalls);
+  if (callers.length === 0) return [];
+  const resources = indexResources(world);
+  return callers.flatMap(({ spec: { owner }, awsCalls = [] }) => {
+    const service = owner === null ? undefined : findResourcePath(world, owner);
+    return service === undefined
+      ? []
+      : awsCalls.map((call) => ({ service, ...replaceArn(call, resources) }));
   });
 }
 

@@ -3,7 +3,6 @@
 import { describeOrigin, isAppInput, isGuess, type Origin } from '../../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
 import type { StackModels, TracedInput } from '../../../input/language/index.ts';
-import type { StackResult } from '../../../output/result/index.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import { listStackModels } from '../../../runtime/loop/known-images.ts';
 import { listAllStacks, type World } from '../../../runtime/world/index.ts';
@@ -42,8 +41,10 @@ export function addFindingOrigins(
       (one) => (one.stackName === root && one.independentErrors) || [],
     );
     const findings = report.findings.map((finding): Finding => {
+      // The container worked with the same inputs until the test.
+      if (finding.causedByTest && finding.code === 'CONTAINER-EXITED') return finding;
       const hasRun =
-        (running.includes(stackName) && !breaksWorkingService(report.result)) ||
+        (running.includes(stackName) && !breaksWorkingService(report)) ||
         finding.code === 'IMAGE-BUILD-FAILED';
       const restsOn = traceFinding(finding, isErrorFinding(finding) ? withUnknowns : models, {
         ...target,
@@ -63,9 +64,10 @@ export function addFindingOrigins(
 }
 
 /** As in `check`, a version that fails where the previous one worked is an error, whatever Dockerfile was guessed. */
-function breaksWorkingService({ failure, services, forcedDeployments }: StackResult): boolean {
+function breaksWorkingService({ result, soundServices = [] }: StackReport): boolean {
+  const { failure, services, forcedDeployments = [] } = result;
   return (
-    forcedDeployments?.includes(failure?.logicalId ?? '') ||
+    [...forcedDeployments, ...soundServices].includes(failure?.logicalId ?? '') ||
     services.some(
       ({ logicalId, deployments }) =>
         logicalId === failure?.logicalId &&

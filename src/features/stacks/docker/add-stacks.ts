@@ -15,8 +15,14 @@ import { needsRecreation } from '../../../deploy/workspace/stored-parameters.ts'
 import type { Transaction } from '../../../deploy/workspace/transaction.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import type { World } from '../../../runtime/world/index.ts';
+import { followSavedStacks } from './followed-stacks.ts';
 import { beginMove, inheritSettings } from './move-stacks.ts';
-import { findMoveObstacle, listDefinitionStacks, listStacksToMove } from './needed-stacks.ts';
+import {
+  findMoveObstacle,
+  listDefinitionStacks,
+  listNeighbors,
+  listStacksToMove,
+} from './needed-stacks.ts';
 import { addProjectStacks } from './project-stacks.ts';
 import { recoverPasswords } from './shared-passwords.ts';
 
@@ -71,7 +77,7 @@ export async function addNeededStacks(
           request,
         )
       : stacks;
-  const targets = (await project?.addBuilds(named)) ?? named;
+  const targets = (await project?.addBuilds(named, request.dockerfiles)) ?? named;
   const finishMove = beginMove(context, [...needed, ...moving]);
   const conclude = async (outcome: Outcome): Promise<Outcome> => {
     await finishMove?.(outcome);
@@ -105,8 +111,14 @@ async function addLinkedStacks(
   const existing = tx.worlds
     .filter(isRealTime)
     .flatMap(({ engine }) => findStack(engine, target.place, target.stackName) ?? []);
-  if (!existing.every(needsRecreation)) return targets;
-  const stacks = addProjectStacks(context, target, await project.listLinkedStacks());
+  const isNew = existing.every(needsRecreation);
+  const world = tx.worlds.find(({ kind }) => kind === 'docker');
+  const hasOthers =
+    world && listNeighbors(world, target.place).some((one) => one.stackName !== target.stackName);
+  if (!isNew && !hasOthers) return targets;
+  const linked = await project.listLinkedStacks();
+  const added = isNew ? addProjectStacks(context, target, linked) : targets;
+  const stacks = hasOthers ? followSavedStacks(context, world, added, linked) : added;
   for (const { stackName, template } of stacks.slice(0, -1))
     request.note?.(
       `Also deploying stack ${stackName} (${template.file}), which ${target.stackName} needs`,

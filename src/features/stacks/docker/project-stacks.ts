@@ -1,6 +1,5 @@
 // Takes what a new stack in Docker lacks from its project, in place of placeholders.
 
-import { resolve } from '../../../base/host/index.ts';
 import type { Stack } from '../../../cloudformation/engine/index.ts';
 import {
   isListedDependency,
@@ -8,7 +7,11 @@ import {
 } from '../../../deploy/planning/parameter-sources.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import { getDeclarations, getDefault } from '../../../deploy/workspace/stored-parameters.ts';
+import {
+  getDeclarations,
+  getDefault,
+  hasTemplateFile,
+} from '../../../deploy/workspace/stored-parameters.ts';
 import { listNeighbors, surveyStacks } from './needed-stacks.ts';
 import { selectNoEchoValues } from './shared-passwords.ts';
 
@@ -26,13 +29,7 @@ export function addProjectStacks(
   if (own === undefined) return [target];
   const { place } = target;
   const saved = context.tx.worlds.flatMap((world) => listNeighbors(world, place));
-  const findSaved = ({ stackName, template }: StackTarget): Stack | undefined =>
-    saved.find((one) => one.stackName === stackName) ??
-    saved.find(({ model }) =>
-      Object.values(model.resources).some(
-        ({ source }) => resolve(source.file) === resolve(template.file),
-      ),
-    );
+  const findSaved = (one: StackTarget): Stack | undefined => findSavedStack(saved, one);
   const names = new Map(
     linked.map((one) => [one.stackName, findSaved(one)?.stackName ?? one.stackName]),
   );
@@ -55,10 +52,19 @@ export function addProjectStacks(
         },
         place,
         isDependency: true,
+        isAdded: true,
         protection: {},
         ...(invents && { invents }),
       });
   return stacks.map((stack) => renameSources(stack, names));
+}
+
+/** The user can have deployed a template under another name than the project has for it. */
+export function findSavedStack(saved: readonly Stack[], target: StackTarget): Stack | undefined {
+  return (
+    saved.find((one) => one.stackName === target.stackName) ??
+    saved.find((one) => hasTemplateFile(one, target))
+  );
 }
 
 /** A default stays, unless the names of missing imports can depend on it. */
@@ -91,8 +97,10 @@ function addProjectValues(
   };
 }
 
-/** The user can have deployed a template under another name than the project has for it. */
-function renameSources(target: LinkedTarget, names: ReadonlyMap<string, string>): LinkedTarget {
+export function renameSources(
+  target: LinkedTarget,
+  names: ReadonlyMap<string, string>,
+): LinkedTarget {
   if (target.parameterSources === undefined) return target;
   const sources = Object.entries(target.parameterSources).map(([name, source]) => [
     name,

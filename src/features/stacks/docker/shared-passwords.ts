@@ -1,11 +1,10 @@
 // A NoEcho value is never saved, but a database in another stack needs it to start. The application's stack usually has it too.
 
-import { getMember } from '../../../base/common/index.ts';
+import { digestSecret, getMember } from '../../../base/common/index.ts';
 import type { Stack } from '../../../cloudformation/engine/index.ts';
 import { toSavedTarget } from '../../../deploy/execution/other-stacks.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import { digestSecret } from '../../../deploy/workspace/secret-digests.ts';
 import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
 import {
   appendDigest,

@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SECOND_MS, summarizeOutput } from '../../../base/common/index.ts';
+import { compareServices } from '../../../deploy/containers/outdated-services.ts';
 import type { StackWaiter } from '../../../deploy/containers/watcher.ts';
 import type { DeployedStack } from '../../../deploy/execution/deploy-stacks.ts';
 import type { OperationRunner } from '../../../deploy/execution/run-operation.ts';
@@ -10,14 +11,14 @@ import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import type { TestResult } from '../../../output/result/index.ts';
-import { describeWithheldOutputs } from '../../../output/result/index.ts';
+import { describeWithheldOutputs, skipTest } from '../../../output/result/index.ts';
 import { isRealTime, requireBackend } from '../../../runtime/backends/backends.ts';
 import { maskContainerOutput } from '../../../runtime/backends/containers/saved-output.ts';
-import { markTestStart } from '../../../runtime/backing/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
 import { executeTest } from './execute-test.ts';
 import { writeOutputsFile } from './outputs-file.ts';
 import { collectTestInputs } from './test-inputs.ts';
+import { watchExits } from './watch-exits.ts';
 
 const KEPT_LINES = 200;
 const KEPT_COLUMNS = 2_000;
@@ -78,11 +79,16 @@ export function observeDeployment(
 }
 
 async function runSmokeTest(
-  { tx, request }: DeployContext,
+  { tx, request, known }: DeployContext,
   stacks: readonly DeployedStack[],
-  { world, flush }: StackWaiter,
+  waiter: StackWaiter,
   signal: AbortSignal,
 ): Promise<TestResult> {
+  const { world, flush } = waiter;
+  const outdated = stacks
+    .flatMap((one) => compareServices(one.world, one.stack, known))
+    .find(({ changes }) => changes.length > 0);
+  if (outdated) return skipTest(`${outdated.logicalId} does not run its new version`);
   const inputs = collectTestInputs(stacks);
   const { withheld } = inputs;
   const mask = (lines: readonly string[]): readonly string[] =>
@@ -93,13 +99,13 @@ async function runSmokeTest(
   try {
     const logs = await recordLogs(tx.workspace, world, reading.signal);
     const startedAtMs = Date.now();
-    markTestStart(world, startedAtMs);
+    const endWatch = watchExits(waiter, stacks, startedAtMs);
     const end = await executeTest(request, inputs, signal, (text) =>
       request.note?.(`test | ${mask([text])}`),
     );
     const seconds = (Date.now() - startedAtMs) / SECOND_MS;
     request.note?.(`The test ${end.reason ?? 'has ended'}`);
-    if (!signal.aborted) await sleep(AFTERMATH_MS).then(flush);
+    if (!signal.aborted) await sleep(AFTERMATH_MS).then(endWatch).then(flush);
     const shown = end.status === 'passed' ? [] : logs.filter(({ lines }) => lines.length > 0);
     return {
       ...end,

@@ -14,10 +14,12 @@ import {
   type ContainerDriver,
   type ContainerRuntimeState,
   type ContainerStepContext,
+  type ContainerTask,
   type ContainerTaskEvent,
   createContainerProbe,
   createContainerRuntime,
   type DriverContext,
+  type EssentialExit,
   resumeTasks,
   type StateIdentity,
   stepContainerRuntime,
@@ -25,11 +27,17 @@ import {
 import type { ExternalEvent } from '../../loop/inbox.ts';
 import type { Controller } from '../../loop/loop.ts';
 import { selectTaskImages } from '../../loop/task-images.ts';
-import { bindToWorld, createLoadBalancerContext, type World } from '../../world/index.ts';
+import {
+  bindToWorld,
+  createLoadBalancerContext,
+  getTestWindow,
+  type World,
+} from '../../world/index.ts';
 import type { ConnectOptions, RuntimeConnection } from '../backend.ts';
 import { configureTask, type TaskConfiguration } from './configure-task.ts';
 import { createGivenVariableReader } from './given-values.ts';
 import { noteContainerSecrets } from './saved-output.ts';
+import { digestGivenSecrets, digestStackSecrets } from './task-secrets.ts';
 import { createValueSource } from './values.ts';
 
 type Effect = Parameters<ContainerStepContext['request']>[0];
@@ -88,6 +96,10 @@ export async function resumeWorld(
       queued,
       () => removeUnneededBacking(options, () => driver.backing, parseOutage),
       toTaskConfiguration(options),
+      (spec) => ({
+        secretsDigest: digestGivenSecrets(world, options.known, spec),
+        stackSecretsDigest: digestStackSecrets(world, spec),
+      }),
     );
   } catch (error) {
     driver.close(); // Its open streams would keep the process alive.
@@ -138,6 +150,9 @@ export function createContainerConnection(
   initial: readonly QueuedEffect[] = [],
   cleanUp?: () => Promise<void>,
   configuration?: TaskConfiguration,
+  digestSecrets?: (
+    spec: WorkloadSpec,
+  ) => Pick<ContainerTask, 'secretsDigest' | 'stackSecretsDigest'>,
 ): RuntimeConnection {
   let queued = [...initial];
   let lost: string | undefined;
@@ -148,11 +163,10 @@ export function createContainerConnection(
       // The task may have stopped in the same instant in which it was queried.
       const isQuery = effect.type === 'check-target' || effect.type === 'look';
       if (isQuery && tasks[effect.task] === undefined) continue;
-      driver.perform(
-        key,
-        effect,
-        assertDefined(tasks[effect.task], 'an effect targets an active task'),
-      );
+      const task = assertDefined(tasks[effect.task], 'an effect targets an active task');
+      // A task that an earlier command left unfinished gets the values of this one.
+      if (effect.type === 'prepare') Object.assign(task, digestSecrets?.(task.spec));
+      driver.perform(key, effect, task);
     }
   };
   const monitor: Controller = {
@@ -224,6 +238,7 @@ export function createStepContext(
     ...(world.cluster && { runtimeName: 'Kubernetes' }),
     getStackOptions: (_: ServiceArn | null, spec: WorkloadSpec) =>
       selectTaskImages(world, state, spec),
+    onEssentialExit: (exit: EssentialExit) => getTestWindow(world)?.onExit(exit),
   });
 }
 

@@ -8,7 +8,7 @@ import {
 } from '../../../base/common/index.ts';
 import type { ApplicationCall } from '../../containers/index.ts';
 import { type ContainerTask, resolveContainerValues } from '../../containers/index.ts';
-import type { World } from '../../world/index.ts';
+import { getTestWindow } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import { type CallScope, toApplicationCall } from './actions.ts';
 import { findMissingValue } from './given-values.ts';
@@ -23,13 +23,6 @@ const MAX_MISSING = 10;
 
 interface Collection extends Omit<CallScope, 'conceal'>, Pick<ReconcileContext, 'createClient'> {
   readonly only: ContainerTask | undefined;
-}
-
-const testStarts = new WeakMap<World, number>();
-
-/** The calls from this time on count as those of a smoke test. */
-export function markTestStart(world: World, atMs: number): void {
-  testStarts.set(world, atMs);
 }
 
 /** Saves the distinct calls of each running task of an account, for the report to evaluate. */
@@ -64,7 +57,8 @@ export async function assignCalls(
     const secrets = listSecrets(context, task, resources);
     const conceal = (text: string) =>
       secrets.reduce((rest, secret) => rest.replaceAll(secret, '*'), text);
-    const testedMs = nowMs - (testStarts.get(context.world) ?? Number.POSITIVE_INFINITY);
+    const testedMs =
+      nowMs - (getTestWindow(context.world)?.startedAtMs ?? Number.POSITIVE_INFINITY);
     const calls = own.map(
       (request): ApplicationCall => ({
         ...toApplicationCall(request, { accountId, resources, conceal }),

@@ -84,6 +84,8 @@ export function handleContainerExit(
   const container = getContainerState(task, name);
   if (container.status !== 'running') return;
   const definition = getContainerDefinition(task, name);
+  if (task.phase === 'up' && definition.essential)
+    context.onEssentialExit?.({ task, container: name, exit });
   if (
     task.phase === 'up' &&
     !exit.isFinal &&

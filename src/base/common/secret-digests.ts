@@ -1,5 +1,3 @@
-import type { StackId } from '../../base/common/index.ts';
-
 const BYTES = 16;
 /** A command compiles a template several times, and scrypt is deliberately slow. */
 const cache = new Map<string, string>();
@@ -7,11 +5,11 @@ const cache = new Map<string, string>();
 const CACHED_MAX = 1_000;
 
 /**
- * Returns 32 hex digits that detect a changed NoEcho value without storing it. The salt is
+ * Returns 32 hex digits that detect a changed secret without storing it. The salt is
  * deterministic but hides that two stacks share a secret (`decisions.md#noecho-parameters`).
  */
-export function digestSecret(stackId: StackId, parameter: string, value: string): string {
-  const salt = `${stackId} ${parameter}`;
+export function digestSecret(ownerId: string, name: string, value: string): string {
+  const salt = `${ownerId} ${name}`;
   const key = JSON.stringify([salt, value]);
   const digest = cache.get(key) ?? computeDigest(value, salt);
   if (cache.size >= CACHED_MAX) cache.clear();

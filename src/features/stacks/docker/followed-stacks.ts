@@ -1,0 +1,176 @@
+// Deploys the edits of the saved stacks that a target needs, or warns that they are not deployed.
+
+import { basename } from 'node:path';
+import { quoteShellWord } from '../../../base/common/index.ts';
+import type { Finding } from '../../../base/findings/index.ts';
+import { findStack, listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
+import {
+  applyParameterSources,
+  isListedDependency,
+  type LinkedTarget,
+} from '../../../deploy/planning/parameter-sources.ts';
+import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
+import { getDeclarations, getPreviousValues } from '../../../deploy/workspace/stored-parameters.ts';
+import { listInventedValues } from '../../../input/language/index.ts';
+import { parseTemplate } from '../../../input/template/index.ts';
+import { getStackSettings, type World } from '../../../runtime/world/index.ts';
+import { listNeighbors, listTreeModels, surveyStacks, usesStacks } from './needed-stacks.ts';
+import { findSavedStack, renameSources } from './project-stacks.ts';
+
+interface NeededStack {
+  readonly source: LinkedTarget;
+  readonly stack: Stack;
+}
+
+/**
+ * Puts the saved stacks that `deploy` once added before the stacks of the command.
+ *
+ * @param stacks - End with the requested one
+ * @param linked - The project's stacks, which end with that of the request
+ */
+export function followSavedStacks(
+  context: DeployContext,
+  world: World,
+  stacks: readonly LinkedTarget[],
+  linked: readonly LinkedTarget[],
+): readonly LinkedTarget[] {
+  const [target, own] = [stacks.at(-1), linked.at(-1)];
+  if (target === undefined || own === undefined) return stacks;
+  const needed = listNeededStacks(context, world, stacks, linked);
+  // `--rm` would delete them with the target.
+  const followed = needed.filter(
+    ({ source, stack }) =>
+      !context.request.remove &&
+      getStackSettings(world, stack)?.isAdded &&
+      hasSameFileName(stack, source),
+  );
+  const warnings = needed
+    .filter((one) => !followed.includes(one) && hasChanged(context, one))
+    .map((one) => describeChangedStack(target.stackName, one));
+  const names = followed.map(({ stack }) => stack.stackName);
+  const renamed = new Map(needed.map(({ source, stack }) => [source.stackName, stack.stackName]));
+  const relink = (one: LinkedTarget, source: LinkedTarget): LinkedTarget =>
+    keepLinks(world, one, renameSources(source, renamed), names);
+  const all = [
+    ...followed.map((one) => relink(toFollowingTarget(one), one.source)),
+    ...stacks.slice(0, -1),
+    { ...relink(target, own), annotations: [...(target.annotations ?? []), ...warnings] },
+  ];
+  // A saved stack can need one that an edit of the project has added.
+  const rank = (one: LinkedTarget): number =>
+    linked.findIndex(({ stackName }) => (renamed.get(stackName) ?? stackName) === one.stackName);
+  const ordered = [...all.slice(0, -1).toSorted((a, b) => rank(a) - rank(b)), ...all.slice(-1)];
+  return ordered.map((one, index) => {
+    const before = ordered
+      .slice(0, index)
+      .flatMap(({ stackName }) => (names.includes(stackName) ? stackName : []));
+    return before.length === 0 ? one : { ...one, dependsOn: [...before, ...(one.dependsOn ?? [])] };
+  });
+}
+
+/** Lists the saved stacks of the project that the others use, also through each other. */
+function listNeededStacks(
+  context: DeployContext,
+  world: World,
+  stacks: readonly LinkedTarget[],
+  linked: readonly LinkedTarget[],
+): readonly NeededStack[] {
+  const [target] = stacks.slice(-1);
+  const saved = (target ? listNeighbors(world, target.place) : []).filter(
+    (one) => !stacks.some(({ stackName }) => stackName === one.stackName),
+  );
+  const users = [...linked.slice(-1), ...stacks];
+  const models = surveyStacks(context, stacks).map(({ model }) => model);
+  const needed: NeededStack[] = [];
+  for (const source of linked.slice(0, -1).toReversed()) {
+    const stack = findSavedStack(saved, source);
+    if (stack === undefined || needed.some((one) => one.stack === stack)) continue;
+    const isUsed =
+      usesStacks(models, listStackTree(world.engine, stack)) ||
+      (getStackSettings(world, stack)?.isAdded &&
+        users.some((one) => isListedDependency(one, source)));
+    if (!isUsed) continue;
+    needed.unshift({ source, stack });
+    users.push(source);
+    models.push(...listTreeModels(world, stack));
+  }
+  return needed;
+}
+
+/** Another project can have a stack of the same name in the state directory. */
+function hasSameFileName({ model }: Stack, { template }: LinkedTarget): boolean {
+  return Object.values(model.resources).some(
+    ({ source }) => basename(source.file) === basename(template.file),
+  );
+}
+
+/** The project supplies only the parameters that have no saved value. */
+function toFollowingTarget({ source, stack }: NeededStack): LinkedTarget {
+  const previous = getPreviousValues(stack, getDeclarations(source));
+  const omitSaved = <Value>(byName: Readonly<Record<string, Value>> = {}): Record<string, Value> =>
+    Object.fromEntries(Object.entries(byName).filter(([name]) => !Object.hasOwn(previous, name)));
+  return {
+    ...source,
+    stackName: stack.stackName,
+    place: stack.place,
+    parameters: omitSaved(source.parameters),
+    parameterSources: omitSaved(source.parameterSources),
+    keepsTags: true,
+    isDependency: true,
+    protection: {},
+    ...(listInventedValues(stack.model).length > 0 && { invents: true }),
+  };
+}
+
+/** A saved parameter that has the output of a followed stack gets its new value too. */
+function keepLinks(
+  world: World,
+  target: LinkedTarget,
+  source: LinkedTarget,
+  followed: readonly string[],
+): LinkedTarget {
+  const { parameters = {} } = findStack(world.engine, target.place, target.stackName)?.model ?? {};
+  const outputs = applyParameterSources({ ...source, place: target.place, parameters: {} }, [
+    world,
+  ]).parameters;
+  const links = Object.entries(source.parameterSources ?? {}).filter(
+    ([name, { stack }]) =>
+      followed.includes(stack) &&
+      !Object.hasOwn(target.parameters, name) &&
+      outputs[name] !== undefined &&
+      outputs[name] === parameters[name]?.shown,
+  );
+  if (links.length === 0) return target;
+  return {
+    ...target,
+    parameterSources: { ...target.parameterSources, ...Object.fromEntries(links) },
+  };
+}
+
+/** Comments and formatting are no change. */
+function hasChanged(context: DeployContext, { source, stack }: NeededStack): boolean {
+  if (stack.model.body === undefined || stack.model.body.original === source.template.text)
+    return false;
+  const [compiled] = surveyStacks(context, [toFollowingTarget({ source, stack })]);
+  const read = (text = ''): string =>
+    JSON.stringify(parseTemplate(text, source.template.file).body);
+  return (
+    compiled === undefined ||
+    read(compiled.model.body?.original) !== read(stack.model.body.original)
+  );
+}
+
+function describeChangedStack(stackName: string, { source, stack }: NeededStack): Finding {
+  const { file } = source.template;
+  return {
+    code: 'EDIT-NOT-DEPLOYED',
+    severity: 'warning',
+    stackName,
+    logicalId: null,
+    key: stack.stackName,
+    title: `${file} has changed since stack ${stack.stackName} was deployed, and ${stackName} uses that stack as it is`,
+    where: null,
+    evidence: [],
+    hint: `To deploy the edit, run: overcast-cfn deploy ${quoteShellWord(file)} --stack-name ${stack.stackName}`,
+  };
+}

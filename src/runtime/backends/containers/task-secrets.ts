@@ -1,0 +1,89 @@
+// Identifies the values that a task gets from `--secrets-file` and from the secrets of its stacks, without saving them.
+
+import type { WorkloadSpec } from '../../../aws/task-runtime/index.ts';
+import { digestSecret } from '../../../base/common/index.ts';
+import type { ContainerTask, SecretResolver } from '../../containers/index.ts';
+import type { World } from '../../world/index.ts';
+import type { SensitiveValues } from '../sensitive-values.ts';
+import { createValueSource } from './values.ts';
+
+const REFERENCE = /\{\{resolve:[^{}]+\}\}/g;
+
+interface GivenSecret {
+  readonly container: string;
+  /** Empty if the value is in a command. */
+  readonly variable: string;
+  readonly value: string;
+}
+
+/** Returns an empty string if the task gets none. */
+export function digestGivenSecrets(
+  world: World,
+  known: SensitiveValues,
+  spec: WorkloadSpec,
+): string {
+  const given = listGivenSecrets(world, known, spec);
+  return given.length === 0 ? '' : digestSecret(spec.owner ?? '', 'secrets', JSON.stringify(given));
+}
+
+/** Identifies the secrets and SSM parameters of the stacks that ECS passes to a task when it starts. */
+export function digestStackSecrets(world: World, { owner, containers }: WorkloadSpec): string {
+  const source = createValueSource([world], { hidden: {}, secrets: {} });
+  const values = containers
+    .flatMap(({ secrets }) => secrets.map(({ valueFrom }) => source.secret(owner, valueFrom)))
+    .filter((value) => typeof value === 'string');
+  return owner && values.length > 0
+    ? digestSecret(owner, 'stack secrets', JSON.stringify(values))
+    : '';
+}
+
+/** A task of release 0.9.0 has no digest. It is known to lack a value only if it has a placeholder for it. */
+export function deriveSecretsDigest(
+  world: World,
+  known: SensitiveValues,
+  { spec, dependencies }: ContainerTask,
+): string | undefined {
+  const lacksValue = listGivenSecrets(world, known, spec).some(({ container, variable }) =>
+    dependencies?.unavailable.some(
+      (one) =>
+        one.container === container &&
+        one.placeholder?.kind === 'secret' &&
+        (one.placeholder.variable ?? '') === variable,
+    ),
+  );
+  return lacksValue ? '' : undefined;
+}
+
+function listGivenSecrets(
+  world: World,
+  { secrets }: SensitiveValues,
+  { owner, containers }: WorkloadSpec,
+): readonly GivenSecret[] {
+  if (owner === null || Object.keys(secrets).length === 0) return [];
+  const withFile = createValueSource([world], { hidden: {}, secrets });
+  const withoutFile = createValueSource([world], { hidden: {}, secrets: {} });
+  return containers.flatMap(({ name: container, ...definition }) => {
+    const read = (
+      variable: string,
+      resolve: (source: SecretResolver) => ReturnType<SecretResolver['secret']>,
+    ): readonly GivenSecret[] => {
+      const value = resolve(withFile);
+      const isGiven = typeof value === 'string' && value !== resolve(withoutFile);
+      return isGiven ? [{ container, variable, value }] : [];
+    };
+    const readText = (variable: string, text: string): readonly GivenSecret[] =>
+      (text.match(REFERENCE) ?? []).flatMap((one) =>
+        read(variable, (from) => from.reveal(owner, one)),
+      );
+    const { environment, entryPoint, command, healthCheck } = definition;
+    return [
+      ...definition.secrets.flatMap(({ name, valueFrom }) =>
+        read(name, (from) => from.secret(owner, valueFrom)),
+      ),
+      ...environment.flatMap(({ name, value }) => readText(name, value)),
+      ...[...entryPoint, ...command, ...(healthCheck?.command ?? [])].flatMap((text) =>
+        readText('', text),
+      ),
+    ];
+  });
+}

@@ -1,0 +1,28 @@
+// What happens in a world during the smoke test of this command. It is not saved.
+
+import type { LocalProblem } from '../../aws/task-runtime/index.ts';
+import type { EssentialExit } from '../containers/index.ts';
+import type { World } from './world.ts';
+
+export interface TestedExit extends EssentialExit {
+  /** Set if this machine or a deliberate stop is the cause. */
+  readonly excuse?: Pick<LocalProblem, 'text' | 'hint'>;
+}
+
+export interface TestWindow {
+  /** The AWS calls from this time on count as those of the test. */
+  readonly startedAtMs: number;
+  /** The exits of the new version during the test. */
+  readonly exits: readonly TestedExit[];
+  onExit(exit: EssentialExit): void;
+}
+
+const windows = new WeakMap<World, TestWindow>();
+
+export function setTestWindow(world: World, window: TestWindow): void {
+  windows.set(world, window);
+}
+
+export function getTestWindow(world: World): TestWindow | undefined {
+  return windows.get(world);
+}
