@@ -44,6 +44,12 @@ export async function runOneOff(
     hidesCursor: false,
   });
   const { container, secretsFile, parameterOverrides } = flags;
+  // A file or a pipe can get a backup. A terminal gets lines, without control characters.
+  const stdout =
+    flags.output === 'text' && !terminal.stdout.isTTY ? terminal.getStreams().stdout : undefined;
+  stdout?.once('error', () =>
+    printLine('note: the output is closed. Waiting for the task to end (Ctrl-C stops it)'),
+  );
   const outcome = await app
     .runTask({
       ...toReadOptions(flags, context),
@@ -53,9 +59,7 @@ export async function runOneOff(
       secretsFile,
       parameterOverrides,
       interruptible: signals.interruptible,
-      // A file or a pipe can get a backup. A terminal gets lines, without control characters.
-      ...(flags.output === 'text' &&
-        !terminal.stdout.isTTY && { stdout: terminal.getStreams().stdout }),
+      ...(stdout && { stdout }),
       output({ container: name, text, isError, isSidecar }) {
         if (isSidecar || isError || flags.output !== 'text')
           printLine(isSidecar ? `${name} | ${text}` : text);

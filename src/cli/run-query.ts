@@ -137,7 +137,7 @@ export async function runRestoreData(
 
 export function toReadOptions(flags: CommonFlags, { terminal }: CliContext): ReadOptions {
   const note = (text: string) =>
-    terminal.stderr.write(`note: ${localizeCommands(text, terminal)}\n`);
+    terminal.stderr.write(`note: ${localizeCommands(text.replace(/^note: /, ''), terminal)}\n`);
   return { ...toCommonOptions(flags), note };
 }
 

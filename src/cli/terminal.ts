@@ -88,7 +88,9 @@ function wrapStream(stream: NodeJS.WriteStream): TerminalStream {
   let isClosed = false;
   stream.on('error', (error: NodeJS.ErrnoException) => {
     // A terminal that has hung up gives EIO.
-    if (error.code !== 'EPIPE' && !(error.code === 'EIO' && stream.isTTY)) throw error;
+    const isGone = error.code === 'EPIPE' || (error.code === 'EIO' && stream.isTTY);
+    if (!isGone && stream !== process.stdout) throw error;
+    if (!isGone && !isClosed) reportLostOutput(error);
     isClosed = true;
   });
   return {
@@ -108,6 +110,14 @@ function wrapStream(stream: NodeJS.WriteStream): TerminalStream {
       return stream.rows || 24;
     },
   };
+}
+
+/** For example, the disk is full. The command ends its work, but does not succeed. */
+function reportLostOutput({ message }: Error): void {
+  process.stderr.write(`error: Cannot write to standard output: ${message}\n`);
+  process.once('exit', () => {
+    process.exitCode ||= 1;
+  });
 }
 
 /**

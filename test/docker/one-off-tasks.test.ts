@@ -68,6 +68,16 @@ test('run passes bytes unchanged, and saves neither them nor its command', async
   assert.equal(spawnSync('grep', search, { cwd: cli.folder }).status, 1);
 });
 
+test('run prints an error that follows more output than the log of the daemon keeps', async (t) => {
+  const cli = createDockerCli(t);
+  cli.write('web.yml', buildTemplate(await image(t, KEEP_RUNNING)));
+  await cli.json('deploy web.yml --runtime docker');
+  const script = 'busybox head -c 30000000 /dev/urandom; echo incomplete >&2; exit 3';
+  const { code, stderr } = await cli.run(`run web -- sh -c ${script.replaceAll(' ', '\t')}`);
+  assert.equal(code, 3);
+  assert.match(stderr, /^incomplete$/m);
+});
+
 test('a failed migration is a warning, which blocks only the change that causes it', async (t) => {
   const cli = createDockerCli(t);
   cli.write('Dockerfile', `FROM ${await image(t, KEEP_RUNNING)}\nCOPY migrate.sh /\n`);

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, renameSync } from 'node:fs';
+import { cpSync, readFileSync, renameSync, symlinkSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, type TestContext, test } from 'node:test';
 import { MOTO_IMAGE } from '../../src/runtime/backing/aws/moto.ts';
@@ -90,6 +90,37 @@ describe('buckets and tables', { concurrency: 2 }, () => {
     assert.deepEqual(await read('web'), {});
   });
 
+  test('a stack that is created after a killed deletion starts empty', async (t) => {
+    const { cli, deploy, read } = createProject(t);
+    await deploy('web');
+    await read('web', WRITE);
+    const { child, ended, waitFor } = cli.begin('delete web');
+    await waitFor(/DELETE_IN_PROGRESS +Web/);
+    child.kill('SIGKILL');
+    await ended;
+    await deploy('web');
+    assert.deepEqual(await read('web'), {});
+  });
+
+  test('the data of a removed table goes to its neighbor only on request', async (t) => {
+    const { cli, deploy, read, run } = createProject(t);
+    await deploy('web');
+    const template = readFileSync(join(cli.folder, 'web.yml'), 'utf8');
+    const [table = ''] = / {2}Items: .*\n.*\n?/.exec(template) ?? [];
+    const other = table.replace('Items', 'Other').replace('web-items-1', 'other');
+    cli.write('web.yml', template.replace(table, `${other.trimEnd()}\n${table}`));
+    await run('deploy web.yml');
+    await read(
+      'web',
+      'boto3.client("dynamodb").put_item(TableName="other", Item={"id": {"S": "a"}})',
+    );
+    const [command = ''] = listRestoreCommands(await deploy('web'));
+    const { code, stderr } = await cli.run(command);
+    assert.equal(code, 2);
+    assert.match(stderr, /Add Other to the template again/);
+    await run(`${command} Items`);
+  });
+
   test('a copy of a folder that has moved leaves its data, and no other folder calls it an orphan', async (t) => {
     const { folder } = createDockerCli(t);
     const [first, moved, copied] = ['first', 'moved', 'copied'].map((name) => join(folder, name));
@@ -99,13 +130,17 @@ describe('buckets and tables', { concurrency: 2 }, () => {
     await original.deploy('web');
     const records = await original.read('web', WRITE);
     renameSync(first, moved);
+    symlinkSync(moved, first);
     const project = openStoreProject(moved);
     await project.run('stop');
-    cpSync(moved, copied, { recursive: true });
-    assert.match(
-      await openStoreProject(copied).run('delete web --volumes'),
-      /is a copy of .*moved/,
-    );
+    unlinkSync(first);
+    for (const copy of [copied, first]) {
+      cpSync(moved, copy, { recursive: true });
+      assert.match(
+        await openStoreProject(copy).run('delete web --volumes'),
+        /is a copy of .*moved/,
+      );
+    }
     assert.doesNotMatch((await createDockerCli(t).run('doctor')).stdout, /first/);
     await project.deploy('web');
     assert.deepEqual(await project.read('web'), records);

@@ -17,6 +17,7 @@ import type { LocalVolume } from '../../output/result/index.ts';
 import {
   assignVolume,
   describeServer,
+  findVolumeKey,
   mergeAccounts,
   STORE_KINDS,
 } from '../../runtime/backing/index.ts';
@@ -80,7 +81,7 @@ function selectVolume(
   });
 }
 
-/** By default, the receiver is the resource with the same logical ID, or else the only one of its stack that fits. */
+/** By default, the receiver is the resource with the same logical ID, or else the only one of its stack that fits and came after it. */
 function selectReceiver(
   worlds: readonly World[],
   volume: ExistingVolume,
@@ -90,7 +91,10 @@ function selectReceiver(
   const own = all.filter(({ rootName }) => rootName === volume.stackName);
   const choices =
     name === undefined
-      ? [own.filter(({ logicalId }) => logicalId === volume.logicalId), own]
+      ? [
+          own.filter(({ logicalId }) => logicalId === volume.logicalId),
+          own.filter((one) => !wasNeighbor(worlds, volume, one)),
+        ]
       : [all.filter(({ logicalId, label }) => name === logicalId || name === label)];
   const [receiver] = choices.find(({ length }) => length === 1) ?? [];
   if (receiver !== undefined) return receiver;
@@ -104,10 +108,20 @@ function selectReceiver(
     {
       hint:
         all.length > 0
-          ? `Run ${commands.join(' or ')}.`
+          ? `Add ${volume.logicalId} to the template again and deploy first. Or, to replace the data of another resource, run ${commands.join(' or ')}.`
           : `First deploy a stack with an ${resource.type}${image ? ` that can read the data of ${image}` : ''}.`,
     },
   );
+}
+
+/** Whether a resource had its own data beside that of the volume, so that it is no successor. */
+function wasNeighbor(
+  worlds: readonly World[],
+  { world, env, record }: ExistingVolume,
+  { resource }: Receiver,
+): boolean {
+  const other = world.docker[env]?.dataVolumes?.[findVolumeKey({ world, worlds }, env, resource)];
+  return other !== undefined && (other.claimedAtMs ?? 0) < (record.droppedAtMs ?? 0);
 }
 
 /** Lists the resources of the same kind, or the servers with the engine that wrote the data. */

@@ -1,7 +1,7 @@
 // A copy of a state directory has the ID of its original. The labels in the daemon say which of them
 // the objects with that ID belong to. Labels cannot change, so a marker volume records a move.
 
-import { statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { UserError } from '../../base/common/index.ts';
 import { openFileStore } from '../../base/store/index.ts';
 import { createBackingLabels, LABEL, toBackingName } from '../containers/index.ts';
@@ -16,7 +16,7 @@ import type { ContainerScope } from './context.ts';
 
 export type Ownership =
   | { readonly type: 'owner' }
-  /** The objects name a directory that is gone, or that has another ID by now. */
+  /** The objects name another path, which is gone, is only a link, or that has another ID by now. */
   | { readonly type: 'moved' }
   | { readonly type: 'copy'; readonly original: string };
 
@@ -37,7 +37,9 @@ export async function findOwnership({ daemon, home }: ContainerScope): Promise<O
   if (owner !== undefined && !isSameFolder(owner, home.folder))
     return { type: 'copy', original: owner };
   const claims = markers.length > 0 ? [...folders].slice(0, 1) : [...folders];
-  return { type: claims.every((one) => isSameFolder(one, home.folder)) ? 'owner' : 'moved' };
+  // A link at the former path can later make way for a copy.
+  const own = [home.folder, ...(existsSync(home.folder) ? [realpathSync(home.folder)] : [])];
+  return { type: claims.every((one) => own.includes(one)) ? 'owner' : 'moved' };
 }
 
 export async function recordMove({ daemon, home }: ContainerScope): Promise<void> {

@@ -128,6 +128,11 @@ export function createAwsService(context: BackingContext): WarmingService {
         const isEmpty = state.endpoint === undefined || Object.keys(state.created).length === 0;
         if (!isUsed && isEmpty && !hasDataToMove(context, state)) {
           noteEnd(context, state);
+          // A stack that the same command creates must not find what the deleted one had.
+          if (!state.endpoint && !context.isEphemeral && !host.closing.aborted) {
+            await host.removeContainer?.(key);
+            await host.volumes?.remove(key);
+          }
           delete world.emulators?.[key];
           emulators.delete(key);
         }

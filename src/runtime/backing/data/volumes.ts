@@ -102,6 +102,7 @@ function describeClaim(
     resource,
     name: resource.id,
     stackId: null,
+    claimedAtMs: context.world.nowMs,
     ...findOwner(context, env, resource),
     ...(image && { image }),
     ...(hasFile && { hasFile }),
@@ -209,7 +210,9 @@ export function listVolumes(context: Worlds) {
         if (isInLiveStack) return 'dropped';
         return isSaved ? 'snapshot' : volume.isKept ? 'retained' : 'deleted';
       };
-      return { env, key, volume, records, isInLiveStack, status: getStatus() };
+      // A simulated stack has another clock.
+      const operation = root && world.engine.stacks[root.stackId]?.operations.at(-1);
+      return { env, key, volume, records, isInLiveStack, operation, status: getStatus() };
     });
   });
 }
@@ -233,7 +236,9 @@ export function createDataVolumeService(context: VolumeContext): BackingService 
     listDeletedVolumes: () =>
       listVolumes(context).flatMap(({ key, status }) => (status === 'deleted' ? key : [])),
     finish() {
-      for (const { env, key, volume, records, status, isInLiveStack } of listVolumes(context)) {
+      for (const { env, key, volume, records, status, isInLiveStack, operation } of listVolumes(
+        context,
+      )) {
         if (status === 'deleted') forgetVolume(context.world, env, key);
         else if (status === 'in-stack') {
           // Another stack may have imported the resource.
@@ -241,6 +246,7 @@ export function createDataVolumeService(context: VolumeContext): BackingService 
           records[key] = { ...rest, ...findOwner(context, env, volume.resource) };
         } else if (!volume.isKept) {
           if (status === 'dropped') setAside(volume);
+          if (operation) volume.droppedAtMs = operation.startedAtMs;
           volume.isKept = true;
           const name = toBackingName(context.home, key);
           const command = cluster ? cluster.formatRemoveCommand(key) : `docker volume rm ${name}`;

@@ -173,7 +173,7 @@ export interface BackingHost {
   hasVolume?(key: string): Promise<boolean>;
   /** A cluster does not tell. */
   isRunning?(key: string): Promise<boolean>;
-  /** Removes a container that was started early and holds no data. */
+  /** Removes a container whose data nobody needs. */
   removeContainer?(key: string): Promise<void>;
   /** Returns the reference to a volume that shows a directory of an existing volume. */
   ensureDirectory(directory: VolumeDirectory): Promise<string>;

@@ -1,7 +1,10 @@
-import type { Duplex, Writable } from 'node:stream';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { type Duplex, PassThrough, type Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Exec } from 'dockerode';
+import { UserError } from '../../../base/common/index.ts';
 import type { CommandStreams } from '../../containers/index.ts';
 import type { DockerDaemon } from './daemon.ts';
 import { isConnectionLost, parseDaemonError } from './errors.ts';
@@ -50,14 +53,15 @@ export async function runAttached(
   }
 }
 
-/** Copies the standard output of a container that has not started yet, until it exits. */
-export async function copyStdout(
+/** Copies the output of a container that has not started yet, until it exits. The daemon's log can drop lines when it rotates. */
+export async function copyOutput(
   { docker }: DockerDaemon,
   name: string,
   target: NodeJS.WritableStream,
+  onErrorLine: (text: string) => void,
   closing: AbortSignal,
 ): Promise<{ readonly ended: Promise<void> }> {
-  const options = { stream: true, stdout: true, hijack: true };
+  const options = { stream: true, stdout: true, stderr: true, hijack: true };
   const socket = (await docker.getContainer(name).attach(options)) as Duplex;
   closing.addEventListener('abort', () => socket.destroy(), { once: true });
   let [pending, written] = [0, Promise.resolve()];
@@ -74,11 +78,17 @@ export async function copyStdout(
       });
     });
   };
-  docker.modem.demuxStream(socket, { write } as Writable, { write } as Writable);
+  const errors = new PassThrough();
+  const lines = createInterface({ input: errors }).on('line', onErrorLine);
+  docker.modem.demuxStream(socket, { write } as Writable, errors);
   const copy = async (): Promise<void> => {
     await finished(socket, { writable: false }).finally(() => socket.destroy());
-    await written;
-    if (failure !== undefined) throw failure;
+    errors.end();
+    await Promise.all([written, once(lines, 'close')]);
+    if (failure === undefined) return;
+    throw new UserError('NotAvailable', `Cannot write the output of the task: ${failure.message}`, {
+      hint: 'The output is incomplete. Free some space, and run the task again.',
+    });
   };
   return { ended: copy() };
 }

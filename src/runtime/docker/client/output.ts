@@ -30,7 +30,6 @@ interface OutputOptions {
   /** Limits the earlier lines that `fromStart` includes. */
   readonly tail?: number | undefined;
   readonly closing: AbortSignal;
-  readonly omitsStdout?: boolean;
   onLine(text: string): void;
   /** Receives a promise of the output's end. */
   onOpen?(ended: Promise<unknown>): void;
@@ -42,12 +41,12 @@ interface OutputOptions {
 export async function streamOutput(
   { docker }: DockerDaemon,
   name: string,
-  { fromStart, tail: limit, closing, omitsStdout, onLine, onErrorLine, onOpen }: OutputOptions,
+  { fromStart, tail: limit, closing, onLine, onErrorLine, onOpen }: OutputOptions,
 ): Promise<void> {
   if (closing.aborted) return;
   try {
     const tail = (fromStart ? (limit ?? 'all') : 0) as number; // the dockerode types omit `all`
-    const options = { stdout: !omitsStdout, stderr: true, follow: true, tail } as const;
+    const options = { stdout: true, stderr: true, follow: true, tail } as const;
     const frames = (await docker.getContainer(name).logs(options)) as Readable;
     if (closing.aborted) return void frames.destroy();
     onOpen?.(new Promise((resolve) => frames.on('close', resolve)));

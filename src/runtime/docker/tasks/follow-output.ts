@@ -1,7 +1,7 @@
 import { memoizeWeakly } from '../../../base/common/index.ts';
 import type { TrackedTask } from '../../containers/index.ts';
 import { LABEL, toContainerName } from '../../containers/index.ts';
-import { copyStdout } from '../client/attach.ts';
+import { copyOutput } from '../client/attach.ts';
 import { streamOutput } from '../client/output.ts';
 import type { DockerContext } from '../context.ts';
 import type { CreateContainerRequest } from './create-request.ts';
@@ -16,10 +16,10 @@ export async function followOutput(
 ): Promise<void> {
   if (onOutput === undefined) return;
   const { task, owner } = tracked.task.spec;
+  if (fromStart && selectStdout?.({ task, container })) return; // `attachStdout` has both streams.
   await streamOutput(daemon, toContainerName(home, task, container), {
     fromStart,
     closing: tracked.closing,
-    omitsStdout: fromStart && selectStdout?.({ task, container }) !== undefined,
     onLine: (text) => onOutput({ task, container, text }),
     ...(owner === null && {
       onErrorLine: (text) => onOutput({ task, container, text, isError: true }),
@@ -30,14 +30,16 @@ export async function followOutput(
 
 /** Call this before the container starts. The daemon's log has only text, so it cannot serve instead. */
 export async function attachStdout(
-  { daemon, selectStdout }: DockerContext,
+  { daemon, onOutput, selectStdout }: DockerContext,
   tracked: TrackedTask,
   { name, Labels }: CreateContainerRequest,
 ): Promise<{ onStarted(): void } | undefined> {
   const container = Labels?.[LABEL.container];
-  const target = container && selectStdout?.({ task: tracked.task.spec.task, container });
+  const { task } = tracked.task.spec;
+  const target = container && selectStdout?.({ task, container });
   if (!target) return undefined;
-  const { ended } = await copyStdout(daemon, name, target, tracked.closing);
+  const onErrorLine = (text: string): void => onOutput?.({ task, container, text, isError: true });
+  const { ended } = await copyOutput(daemon, name, target, onErrorLine, tracked.closing);
   ended.catch(() => undefined); // `drainOutput` reports the error, unless the start fails.
   return { onStarted: () => getOpenOutputs(tracked).push(ended) };
 }
