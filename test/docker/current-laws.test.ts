@@ -129,6 +129,17 @@ test('what runs follows from the files', { concurrency: 4 }, async (suite) => {
       },
     ),
 
+    suite.test('an added stack whose template cannot be followed gets a warning', async (t) => {
+      const { cli, deploy } = openProject(t, 'ECS');
+      await deploy(DOCKERFILE);
+      const text = readFileSync(join(cli.folder, 'settings.yml'), 'utf8');
+      for (const edit of [text.replace(/Outputs:.*/s, ''), `${text}  : [`]) {
+        cli.write('settings.yml', edit);
+        const { code, titles, report } = await deploy();
+        assert(code !== 0 || /EDIT-NOT-DEPLOYED settings.yml has changed/.test(titles), report);
+      }
+    }),
+
     suite.test('the test is skipped if the service keeps its earlier revision', async (t) => {
       const { cli, deploy } = openProject(t, 'ECS');
       const write = (inputs: Inputs) =>

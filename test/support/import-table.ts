@@ -45,6 +45,7 @@ const EXTRA_ENTRIES = [
   /^(deploy|runtime\/(loop|backends))\//,
   /^features\/migrate\/commands\//,
   /^input\/discovery\/own-images\.ts$/,
+  /^runtime\/containers\/task-plan\.ts$/,
   /^features\/stacks\/validate\.ts$/,
   /^cloudformation\/resources\/providers\.ts$/,
   /^runtime\/containers\/state\.ts$/,

@@ -13,6 +13,7 @@ import { isStackStopped, type StackSettings, type World } from '../../runtime/wo
 import { changesImages, type EarlierWorld, trackEarlierWorld } from '../checks/next-tasks/reach.ts';
 import { compareServices, listOutdatedServices } from '../containers/outdated-services.ts';
 import { keepSoundVersions, releaseSoundVersions } from '../containers/sound-versions.ts';
+import { addUndeployedEdits } from '../containers/undeployed-edits.ts';
 import { describeRejection } from '../documents/rejection.ts';
 import {
   addConnectionLoss,
@@ -212,7 +213,7 @@ async function applyStack(
       getLiveStack(done),
       plan.protection ?? target.protection ?? readProtection(context.request),
     );
-    return sound.length > 0 ? { ...done, soundServices } : done;
+    return running ? { ...done, soundServices, findings: addUndeployedEdits(done, context) } : done;
   } catch (error) {
     // The rejection only surfaced once the dependencies were deployed. They are kept.
     if (!(error instanceof UserError)) throw error;

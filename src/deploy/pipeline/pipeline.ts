@@ -21,7 +21,6 @@ import { addPlaceholderImages, addUnbuiltImageNotes } from '../checks/placeholde
 import { addPlanWarnings } from '../checks/plan-warnings.ts';
 import { addResourceAccessWarnings, omitObservedAccess } from '../checks/resource-access/index.ts';
 import { addTestedExits } from '../checks/tested-exits.ts';
-import { addUndeployedEdits } from '../checks/undeployed-edits.ts';
 import { addSecretWarnings } from '../checks/unfilled-secrets.ts';
 import { addUndeployedImageWarnings, addUnusedImageWarnings } from '../checks/unused-images.ts';
 import { settleUnappliedChanges } from '../checks/update-cost/later-restarts.ts';
@@ -103,7 +102,6 @@ const PIPELINE = {
       })),
     'unused-images': addUnusedImageWarnings,
     'undeployed-images': forEachStack(addUndeployedImageWarnings),
-    'undeployed-edits': forEachStack(addUndeployedEdits),
     'tested-exits': forEachStack(addTestedExits),
     'pull-through-cache': forEachStack(addCacheWarnings),
     'unfilled-secrets': forEachStack(addSecretWarnings),

@@ -275,7 +275,7 @@ export function lintPlannedStack({
 }
 
 /** Keeps the text as written, unless it contains secrets or is wrapped in `get-template` output. */
-function toStorableText({ text, body, wrapper }: Template): string {
+export function toStorableText({ text, body, wrapper }: Template): string {
   const safe = omitSecrets(body);
   return safe === body && wrapper !== 'object' ? text : JSON.stringify(safe, null, 1);
 }

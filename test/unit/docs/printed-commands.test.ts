@@ -146,6 +146,9 @@ const NOT_PRINTED_BY_CHECK: { readonly [file: string]: readonly string[] } = {
   // `check` acknowledges every capability.
   'analysis/lint/rules/cloudformation/capabilities.ts': ['--capabilities'],
   // The message concerns the stacks of an earlier command.
+  'deploy/containers/undeployed-edits.ts': ['--build'],
+  'features/stacks/second-copy.ts': ['--stack-name', '--state-dir'],
+  'features/stacks/docker/changed-stacks.ts': ['--stack-name'],
   'deploy/pipeline/earlier-scenario.ts': ['--state-dir'],
   'deploy/pipeline/retained-names.ts': ['--ephemeral'],
   'deploy/planning/plan-deploy.ts': ['--disable-rollback'],

@@ -15,6 +15,7 @@ import { needsRecreation } from '../../../deploy/workspace/stored-parameters.ts'
 import type { Transaction } from '../../../deploy/workspace/transaction.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import type { World } from '../../../runtime/world/index.ts';
+import { warnOfChangedStacks } from './changed-stacks.ts';
 import { followSavedStacks } from './followed-stacks.ts';
 import { beginMove, inheritSettings } from './move-stacks.ts';
 import {
@@ -115,15 +116,15 @@ async function addLinkedStacks(
   const world = tx.worlds.find(({ kind }) => kind === 'docker');
   const hasOthers =
     world && listNeighbors(world, target.place).some((one) => one.stackName !== target.stackName);
-  if (!isNew && !hasOthers) return targets;
-  const linked = await project.listLinkedStacks();
+  const hasAdded = hasOthers && Object.values(world.settings).some(({ isAdded }) => isAdded);
+  const linked = isNew || hasAdded ? await project.listLinkedStacks() : [];
   const added = isNew ? addProjectStacks(context, target, linked) : targets;
   const stacks = hasOthers ? followSavedStacks(context, world, added, linked) : added;
   for (const { stackName, template } of stacks.slice(0, -1))
     request.note?.(
       `Also deploying stack ${stackName} (${template.file}), which ${target.stackName} needs`,
     );
-  return stacks;
+  return hasOthers ? warnOfChangedStacks(context, world, stacks) : stacks;
 }
 
 /** A program that deploys one template reads the first stack of the result. */

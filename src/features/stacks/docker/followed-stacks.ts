@@ -1,8 +1,6 @@
-// Deploys the edits of the saved stacks that a target needs, or warns that they are not deployed.
+// Deploys the edits of the saved stacks that a target needs, if `deploy` has added them.
 
 import { basename } from 'node:path';
-import { quoteShellWord } from '../../../base/common/index.ts';
-import type { Finding } from '../../../base/findings/index.ts';
 import { findStack, listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
 import {
   applyParameterSources,
@@ -12,7 +10,6 @@ import {
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import { getDeclarations, getPreviousValues } from '../../../deploy/workspace/stored-parameters.ts';
 import { listInventedValues } from '../../../input/language/index.ts';
-import { parseTemplate } from '../../../input/template/index.ts';
 import { getStackSettings, type World } from '../../../runtime/world/index.ts';
 import { listNeighbors, listTreeModels, surveyStacks, usesStacks } from './needed-stacks.ts';
 import { findSavedStack, renameSources } from './project-stacks.ts';
@@ -44,9 +41,6 @@ export function followSavedStacks(
       getStackSettings(world, stack)?.isAdded &&
       hasSameFileName(stack, source),
   );
-  const warnings = needed
-    .filter((one) => !followed.includes(one) && hasChanged(context, one))
-    .map((one) => describeChangedStack(target.stackName, one));
   const names = followed.map(({ stack }) => stack.stackName);
   const renamed = new Map(needed.map(({ source, stack }) => [source.stackName, stack.stackName]));
   const relink = (one: LinkedTarget, source: LinkedTarget): LinkedTarget =>
@@ -54,7 +48,7 @@ export function followSavedStacks(
   const all = [
     ...followed.map((one) => relink(toFollowingTarget(one), one.source)),
     ...stacks.slice(0, -1),
-    { ...relink(target, own), annotations: [...(target.annotations ?? []), ...warnings] },
+    relink(target, own),
   ];
   // A saved stack can need one that an edit of the project has added.
   const rank = (one: LinkedTarget): number =>
@@ -144,33 +138,5 @@ function keepLinks(
   return {
     ...target,
     parameterSources: { ...target.parameterSources, ...Object.fromEntries(links) },
-  };
-}
-
-/** Comments and formatting are no change. */
-function hasChanged(context: DeployContext, { source, stack }: NeededStack): boolean {
-  if (stack.model.body === undefined || stack.model.body.original === source.template.text)
-    return false;
-  const [compiled] = surveyStacks(context, [toFollowingTarget({ source, stack })]);
-  const read = (text = ''): string =>
-    JSON.stringify(parseTemplate(text, source.template.file).body);
-  return (
-    compiled === undefined ||
-    read(compiled.model.body?.original) !== read(stack.model.body.original)
-  );
-}
-
-function describeChangedStack(stackName: string, { source, stack }: NeededStack): Finding {
-  const { file } = source.template;
-  return {
-    code: 'EDIT-NOT-DEPLOYED',
-    severity: 'warning',
-    stackName,
-    logicalId: null,
-    key: stack.stackName,
-    title: `${file} has changed since stack ${stack.stackName} was deployed, and ${stackName} uses that stack as it is`,
-    where: null,
-    evidence: [],
-    hint: `To deploy the edit, run: overcast-cfn deploy ${quoteShellWord(file)} --stack-name ${stack.stackName}`,
   };
 }

@@ -4,12 +4,12 @@ import type { Finding } from '../../base/findings/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { digestStackSecrets } from '../../runtime/backends/containers/task-secrets.ts';
 import { selectImage } from '../../runtime/containers/task-plan.ts';
-import { listLatestTasks } from '../containers/latest-deployment.ts';
-import { describeRemainingChanges } from '../containers/outdated-findings.ts';
-import { compareServices } from '../containers/outdated-services.ts';
 import { getLiveStack, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import { listStackServices, type StackService } from '../outcomes/stack-services.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
+import { listLatestTasks } from './latest-deployment.ts';
+import { describeRemainingChanges } from './outdated-findings.ts';
+import { compareServices } from './outdated-services.ts';
 
 export function addUndeployedEdits(
   outcome: StackOutcome,
@@ -36,7 +36,8 @@ function describeEarlierBuilds(
   { world, plan }: StackOutcome,
   service: StackService,
 ): readonly Finding[] {
-  const { currentBuilds = [], lostSources = [] } = plan?.target ?? {};
+  const { currentBuilds, lostSources = [] } = plan?.target ?? {};
+  if (currentBuilds === undefined) return []; // A change set has the builds of its creation.
   const [task] = listLatestTasks(world, service);
   return (task?.spec.containers ?? []).flatMap((container): Finding | [] => {
     const image = task && selectImage(task, container);
