@@ -133,6 +133,17 @@ test('what runs follows from the files', { concurrency: 4 }, async (suite) => {
       const { cli, deploy } = openProject(t, 'ECS');
       await deploy(DOCKERFILE);
       const text = readFileSync(join(cli.folder, 'settings.yml'), 'utf8');
+      for (const [value, isKept] of [
+        ['a', false],
+        ['b', true],
+      ] as const) {
+        cli.write(
+          'settings.yml',
+          `Parameters: { Mode: { Type: String, Default: ${value} } }\n${text.replace('Value: s0', 'Value: !Ref Mode')}`,
+        );
+        const { titles, report } = await deploy();
+        assert.equal(/settings keeps its saved value of Mode/.test(titles), isKept, report);
+      }
       for (const edit of [text.replace(/Outputs:.*/s, ''), `${text}  : [`]) {
         cli.write('settings.yml', edit);
         const { code, titles, report } = await deploy();

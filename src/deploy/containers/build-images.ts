@@ -50,7 +50,11 @@ export async function buildImages(
 
 /** A stack forgets an option that no container uses, such as one that `--image` has replaced. */
 function recordBuilds(target: StackTarget, built: readonly BuiltImage[]): StackTarget {
-  const keys = built.flatMap(({ build }) => build.uses ?? []).map(({ key }) => key);
+  // A requested stack also remembers the options for the stacks that it needs.
+  const keys = built
+    .flatMap(({ build }) => build.uses ?? [])
+    .filter(({ stackName }) => !target.isDependency || stackName === target.stackName)
+    .map(({ key }) => key);
   const buildSources = target.buildSources?.filter(
     ({ key, path }) => keys.includes(toDockerfileKey(key)) || target.lostSources?.includes(path),
   );

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, renameSync, rmSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { observeInputs } from '../../../src/base/common/index.ts';
@@ -12,6 +12,8 @@ import { writeFiles } from '../check/sample-project.ts';
 
 const APP = `const fs = require('fs');
 const out = process.env.CDK_OUTDIR;
+require('../shared/names');
+fs.readFileSync('settings.yaml');
 const write = (name, value) => fs.writeFileSync(out + '/' + name, JSON.stringify(value));
 const hash = require('crypto').createHash('sha256').update(fs.readFileSync('../web/app.py')).digest('hex');
 fs.cpSync('../web', out + '/asset.' + hash, { recursive: true });
@@ -33,6 +35,8 @@ function createApp(t: TestContext) {
     '.gitignore': 'cdk.out\nstate\n',
     'infra/cdk.json': '{ "app": "node app.js" }',
     'infra/app.js': APP,
+    'infra/settings.yaml': '',
+    'shared/names.js': '',
     'web/Dockerfile': 'FROM python\n',
     'web/app.py': 'print(1)\n',
   });
@@ -61,6 +65,8 @@ for (const [file, text] of [
   ['web/app.py', 'print(2)\n'],
   ['web/Dockerfile', 'FROM python:3\n'],
   ['web/new.py', ''],
+  ['infra/settings.yaml', 'a: 1'],
+  ['shared/names.js', '// An edit'],
   ['infra/app.js', `${APP}// An edit\n`],
 ] as const)
   test(`an assembly is called old after an edit of ${file}, until it is written again`, async (t) => {
@@ -71,6 +77,19 @@ for (const [file, text] of [
     synthesize();
     assert.equal(await isCalledOld(), false);
   });
+
+test('an asset that is edited after the synthesis needs no history, and a later checkout is no edit', async (t) => {
+  for (const [text, isOld] of [
+    ['print(1)\n', false],
+    ['print(2)\n', true],
+  ] as const) {
+    const { root, isCalledOld } = createApp(t);
+    writeFiles(root, { 'web/app.py': text });
+    const later = new Date(Date.now() + 5_000);
+    utimesSync(join(root, 'web/app.py'), later, later);
+    assert.equal(await isCalledOld(), isOld);
+  }
+});
 
 test('outputs, tests, a new checkout and a restored assembly cause no warning', async (t) => {
   const { root, assembly, isCalledOld } = createApp(t);

@@ -148,6 +148,7 @@ const NOT_PRINTED_BY_CHECK: { readonly [file: string]: readonly string[] } = {
   // The message concerns the stacks of an earlier command.
   'deploy/containers/undeployed-edits.ts': ['--build'],
   'features/stacks/second-copy.ts': ['--stack-name', '--state-dir'],
+  'features/stacks/docker/followed-stacks.ts': ['--stack-name'],
   'features/stacks/docker/changed-stacks.ts': ['--stack-name'],
   'deploy/pipeline/earlier-scenario.ts': ['--state-dir'],
   'deploy/pipeline/retained-names.ts': ['--ephemeral'],

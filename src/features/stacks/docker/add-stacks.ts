@@ -119,7 +119,10 @@ async function addLinkedStacks(
   const hasAdded = hasOthers && Object.values(world.settings).some(({ isAdded }) => isAdded);
   const linked = isNew || hasAdded ? await project.listLinkedStacks() : [];
   const added = isNew ? addProjectStacks(context, target, linked) : targets;
-  const stacks = hasOthers ? followSavedStacks(context, world, added, linked) : added;
+  const { buildSources } = target;
+  const stacks = (hasOthers ? followSavedStacks(context, world, added, linked) : added).map(
+    (one) => ({ ...one, ...(buildSources && { buildSources }) }),
+  );
   for (const { stackName, template } of stacks.slice(0, -1))
     request.note?.(
       `Also deploying stack ${stackName} (${template.file}), which ${target.stackName} needs`,

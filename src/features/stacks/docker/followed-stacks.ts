@@ -1,6 +1,8 @@
 // Deploys the edits of the saved stacks that a target needs, if `deploy` has added them.
 
 import { basename } from 'node:path';
+import { digestSecret, quoteShellWord } from '../../../base/common/index.ts';
+import type { Finding } from '../../../base/findings/index.ts';
 import { findStack, listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
 import {
   applyParameterSources,
@@ -8,11 +10,16 @@ import {
   type LinkedTarget,
 } from '../../../deploy/planning/parameter-sources.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
-import { getDeclarations, getPreviousValues } from '../../../deploy/workspace/stored-parameters.ts';
-import { listInventedValues } from '../../../input/language/index.ts';
+import {
+  getDeclarations,
+  getDefault,
+  getPreviousValues,
+} from '../../../deploy/workspace/stored-parameters.ts';
+import { hasDigest, listInventedValues } from '../../../input/language/index.ts';
 import { getStackSettings, type World } from '../../../runtime/world/index.ts';
 import { listNeighbors, listTreeModels, surveyStacks, usesStacks } from './needed-stacks.ts';
 import { findSavedStack, renameSources } from './project-stacks.ts';
+import { selectNoEchoValues } from './shared-passwords.ts';
 
 interface NeededStack {
   readonly source: LinkedTarget;
@@ -46,7 +53,7 @@ export function followSavedStacks(
   const relink = (one: LinkedTarget, source: LinkedTarget): LinkedTarget =>
     keepLinks(world, one, renameSources(source, renamed), names);
   const all = [
-    ...followed.map((one) => relink(toFollowingTarget(one), one.source)),
+    ...followed.map((one) => relink(toFollowingTarget(one, target), one.source)),
     ...stacks.slice(0, -1),
     relink(target, own),
   ];
@@ -99,7 +106,8 @@ function hasSameFileName({ model }: Stack, { template }: LinkedTarget): boolean 
 }
 
 /** The project supplies only the parameters that have no saved value. */
-function toFollowingTarget({ source, stack }: NeededStack): LinkedTarget {
+function toFollowingTarget(needed: NeededStack, requested: LinkedTarget): LinkedTarget {
+  const { source, stack } = needed;
   const previous = getPreviousValues(stack, getDeclarations(source));
   const omitSaved = <Value>(byName: Readonly<Record<string, Value>> = {}): Record<string, Value> =>
     Object.fromEntries(Object.entries(byName).filter(([name]) => !Object.hasOwn(previous, name)));
@@ -109,11 +117,49 @@ function toFollowingTarget({ source, stack }: NeededStack): LinkedTarget {
     place: stack.place,
     parameters: omitSaved(source.parameters),
     parameterSources: omitSaved(source.parameterSources),
+    annotations: [...(source.annotations ?? []), ...describeKeptValues(needed, requested)],
     keepsTags: true,
     isDependency: true,
     protection: {},
     ...(listInventedValues(stack.model).length > 0 && { invents: true }),
   };
+}
+
+/** Warns about the parameters to which a first deployment would give other values. */
+function describeKeptValues(
+  { source, stack }: NeededStack,
+  requested: LinkedTarget,
+): readonly Finding[] {
+  const { stackName, stackId, model } = stack;
+  const declared = getDeclarations(source);
+  const passwords = selectNoEchoValues(source, selectNoEchoValues(requested));
+  const names = Object.entries(getPreviousValues(stack, declared)).flatMap(([name, saved]) => {
+    const { noEcho, value = '' } = model.parameters[name] ?? {};
+    const password = passwords[name];
+    if (noEcho)
+      return password === undefined || hasDigest(value, digestSecret(stackId, name, password))
+        ? []
+        : name;
+    const wanted = source.parameters[name] ?? getDefault(declared, name);
+    const isOpen =
+      wanted === undefined || source.invented?.includes(wanted) || source.parameterSources?.[name];
+    return isOpen || wanted === saved || !Object.hasOwn(declared, name) ? [] : name;
+  });
+  if (names.length === 0) return [];
+  const overrides = names.map((name) => `${name}=<value>`).join(' ');
+  return [
+    {
+      code: 'EDIT-NOT-DEPLOYED',
+      severity: 'warning',
+      stackName,
+      logicalId: null,
+      key: 'parameters',
+      title: `Stack ${stackName} keeps its saved value of ${names.join(', ')}, although your inputs now have another`,
+      where: null,
+      evidence: [],
+      hint: `Another value can replace resources, and with them their data. To deploy it, run: overcast-cfn deploy ${quoteShellWord(source.template.file)} --stack-name ${stackName} --parameter-overrides ${overrides}`,
+    },
+  ];
 }
 
 /** A saved parameter that has the output of a followed stack gets its new value too. */
