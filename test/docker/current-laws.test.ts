@@ -4,6 +4,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { parse, stringify } from 'yaml';
+import { MOTO_IMAGE } from '../../src/runtime/backing/aws/moto.ts';
 import { writeFiles } from '../integration/check/sample-project.ts';
 import { listSeeds } from '../support/seeds.ts';
 import {
@@ -126,6 +128,44 @@ test('what runs follows from the files', { concurrency: 4 }, async (suite) => {
         const restored = await deploy();
         assert.equal(restored.page, toPage({ ...FIRST, code: 'c1' }));
         assert.doesNotMatch(restored.titles, /EDIT-NOT-DEPLOYED/);
+      },
+    ),
+
+    suite.test(
+      'a call that AWS would deny counts, although its container has crashed',
+      async (t) => {
+        await ensureStandIn('moto', MOTO_IMAGE);
+        const { cli, deploy } = openProject(t, 'ECS', {
+          Environment: [{ Name: 'VARIABLE', Value: { Ref: 'Queue' } }],
+        });
+        const { Resources } = parse(readFileSync(join(cli.folder, 'web.yml'), 'utf8'));
+        const Statement = [
+          {
+            Effect: 'Allow',
+            Principal: { Service: 'ecs-tasks.amazonaws.com' },
+            Action: 'sts:AssumeRole',
+          },
+        ];
+        Resources.Queue = { Type: 'AWS::SQS::Queue' };
+        Resources.Role = {
+          Type: 'AWS::IAM::Role',
+          Properties: { AssumeRolePolicyDocument: { Statement } },
+        };
+        Resources.Task.Properties.TaskRoleArn = { 'Fn::GetAtt': ['Role', 'Arn'] };
+        cli.write('web.yml', stringify({ Resources }));
+        const { code, result, report } = await deploy(
+          `${DOCKERFILE} --ignore CONTAINER-EXITED`,
+          '/send',
+        );
+        assert.deepEqual(
+          [code, result.test.reason],
+          [7, 'caused a call that would fail on AWS'],
+          report,
+        );
+        assert.deepEqual(
+          result.suppressed.map((one) => one.code),
+          ['CONTAINER-EXITED'],
+        );
       },
     ),
 

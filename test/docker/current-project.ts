@@ -28,7 +28,10 @@ class Handler(BaseHTTPRequestHandler):
         self.send_response(200)
         self.end_headers()
         self.wfile.write(' '.join([CODE, *map(os.environ.get, ['VARIABLE', 'SETTING', 'SECRET'])]).encode())
-        if self.path == '/crash':
+        if self.path == '/send':
+            import boto3
+            boto3.client('sqs').send_message(QueueUrl=os.environ['VARIABLE'], MessageBody='job')
+        if self.path in ['/crash', '/send']:
             print("KeyError: 'customer'", file=sys.stderr, flush=True)
             os._exit(1)
         if self.path == '/stop': os._exit(0)
