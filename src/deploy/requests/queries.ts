@@ -76,7 +76,7 @@ export interface RunTaskRequest extends ReadOptions, Pick<Progress, 'interruptib
     readonly isSidecar?: true;
   }): void;
   /** Receives the standard output of the main container byte for byte, in place of `output`. It is not ended. */
-  readonly stdout?: CommandStreams['stdout'] | undefined;
+  readonly stdout?: ByteSink | undefined;
 }
 
 /** How a one-off task ended. */
@@ -134,4 +134,9 @@ export interface ApiServer {
   readonly closed: Promise<void>;
   /** Stops the server. Operations in progress resume at the next start, and containers keep running. */
   close(): Promise<void>;
+}
+
+/** Receives bytes, as a writable stream of Node.js does. */
+export interface ByteSink {
+  write(chunk: Uint8Array, done: (error?: Error | null) => void): unknown;
 }

@@ -4,12 +4,12 @@ import type { HostPort } from './host-ports.ts';
 import type { StateIdentity } from './labels.ts';
 import type {
   ContainerEffect,
-  ContainerExit,
   ContainerRuntimeState,
   ContainerStackOptions,
   ContainerTask,
   ContainerTaskEvent,
   DiscoveredImageFacts,
+  EssentialExit,
 } from './state.ts';
 import type { SecretResolver } from './values.ts';
 
@@ -33,7 +33,7 @@ export interface DriverContext {
   /** Receives live container output. If omitted, output is not streamed. */
   onOutput?(line: OutputLine & { readonly isError?: true }): void;
   /** Returns the stream that gets a container's standard output unchanged, in place of `onOutput`. */
-  selectStdout?(container: Omit<OutputLine, 'text'>): NodeJS.WritableStream | undefined;
+  selectStdout?(container: Omit<OutputLine, 'text'>): ByteSink | undefined;
 }
 
 /** A task and its pending operations. */
@@ -74,13 +74,6 @@ export interface ContainerStepContext {
   request(effect: ContainerEffect): void;
 }
 
-/** An essential container that ended by itself, or was stopped from outside. */
-export interface EssentialExit {
-  readonly task: ContainerTask;
-  readonly container: string;
-  readonly exit: ContainerExit;
-}
-
 /** What this command's health checks have found out about a target. */
 export interface TargetHistory {
   /** Whether the latest check could not connect. */
@@ -109,3 +102,7 @@ export interface ConfiguredTask
 }
 
 export type TaskConfigurer = (spec: WorkloadSpec, owner: ContainerStackOptions) => ConfiguredTask;
+
+export interface ByteSink {
+  write(chunk: Uint8Array, done: (error?: Error | null) => void): unknown;
+}

@@ -54,10 +54,10 @@ export {
   type TaskBacking,
 } from './backing/service.ts';
 export type {
+  ByteSink,
   ConfiguredTask,
   ContainerStepContext,
   DriverContext,
-  EssentialExit,
   OutputLine,
   TrackedTask,
 } from './context.ts';
@@ -96,7 +96,7 @@ export { classifyPullError, NO_SUCH_PLATFORM, UNREACHABLE_REGISTRY } from './pul
 export { sanitizeLocation } from './redirect-target.ts';
 export { createContainerProbe, createContainerRuntime, stepContainerRuntime } from './runtime.ts';
 export { listStandIns } from './stand-ins.ts';
-export type { LocalSite, MissingValue } from './state.ts';
+export type { EssentialExit, LocalSite, MissingValue } from './state.ts';
 export {
   type ApplicationCall,
   type ContainerExit,

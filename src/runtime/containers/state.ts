@@ -554,6 +554,13 @@ export interface ContainerExit {
   readonly onlyHere?: LocalProblem;
 }
 
+/** An essential container that ended by itself, or was stopped from outside. */
+export interface EssentialExit {
+  readonly task: ContainerTask;
+  readonly container: string;
+  readonly exit: ContainerExit;
+}
+
 export function createContainerRuntimeState(): ContainerRuntimeState {
   return {
     tasks: {},

@@ -1,7 +1,7 @@
 // What happens in a world during the smoke test of this command. It is not saved.
 
 import type { LocalProblem } from '../../aws/task-runtime/index.ts';
-import type { EssentialExit } from '../containers/index.ts';
+import type { EssentialExit } from '../containers/state.ts';
 import type { World } from './world.ts';
 
 export interface TestedExit extends EssentialExit {

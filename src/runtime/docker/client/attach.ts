@@ -5,7 +5,7 @@ import { finished } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Exec } from 'dockerode';
 import { UserError } from '../../../base/common/index.ts';
-import type { CommandStreams } from '../../containers/index.ts';
+import type { ByteSink, CommandStreams } from '../../containers/index.ts';
 import type { DockerDaemon } from './daemon.ts';
 import { isConnectionLost, parseDaemonError } from './errors.ts';
 
@@ -57,7 +57,7 @@ export async function runAttached(
 export async function copyOutput(
   { docker }: DockerDaemon,
   name: string,
-  target: NodeJS.WritableStream,
+  target: ByteSink,
   onErrorLine: (text: string) => void,
   closing: AbortSignal,
 ): Promise<{ readonly ended: Promise<void> }> {
