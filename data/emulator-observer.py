@@ -15,6 +15,7 @@ import sys
 import threading
 import time
 import traceback
+from http.client import responses
 from urllib.parse import parse_qsl, unquote
 from xml.etree import ElementTree
 
@@ -26,6 +27,7 @@ from werkzeug.serving import make_server
 from werkzeug.wsgi import get_input_stream
 
 from browser import add_cors_headers, is_allowed
+from cognito import relay
 from corrections import correct_copies, encode_headers
 
 HOSTNAME = sys.argv[1]
@@ -45,6 +47,7 @@ MAX_NAME_LENGTH = 2048
 
 # By service, the members that can name a request's resource.
 NAME_MEMBERS = {
+    "cognito-idp": ["UserPoolId"],
     "dynamodb": ["TableName", "RequestItems"],
     "secretsmanager": ["SecretId", "Name"],
     "sns": ["TopicArn", "TargetArn", "ResourceArn", "Name"],
@@ -202,6 +205,9 @@ def handle(application, environ, start_response):
     except Exception as error:  # moto answers a malformed request. The message could quote it.
         print(f"A request was not recorded: {type(error).__name__}", file=sys.stderr)
         traceback.print_tb(error.__traceback__)
+    if answer := relay(environ, read_body):
+        start_response(f"{answer[0]} {responses.get(answer[0], 'Unknown')}", answer[1])
+        return [answer[2]]
     if "HTTP_X_AMZ_COPY_SOURCE" in environ:
         correct_copies()
     return dispatch(application, environ, encode_headers(start_response))

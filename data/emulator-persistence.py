@@ -10,6 +10,7 @@ from urllib.parse import unquote
 
 from werkzeug.wsgi import get_input_stream
 
+import cognito
 import snapshot
 
 START_PATH = "/moto-api/overcast-cfn/start"
@@ -80,11 +81,13 @@ class Persistence:
             self.phase = "serving"
 
     def find_risk(self, environ):
-        """Returns what a request can change. One without a signature is for S3."""
+        """Returns what a request can change. One without a signature is for S3 or Cognito."""
         query = unquote(environ.get("QUERY_STRING", ""))
         match = CREDENTIAL.search(environ.get("HTTP_AUTHORIZATION", query))
         key, service = match.groups() if match else ("", "s3")
         method, operation = environ["REQUEST_METHOD"], environ.get("HTTP_X_AMZ_TARGET", "").split(".")[-1]
+        if not match and ("HTTP_X_AMZ_TARGET" in environ or environ.get("HTTP_HOST") in cognito.settings.get("hosts", [])):
+            return None
         # A deployment, which signs with the account ID, creates its resources again.
         if method in ["GET", "HEAD", "OPTIONS"] or READ.match(operation) or key == os.environ["MOTO_ACCOUNT_ID"]:
             return None

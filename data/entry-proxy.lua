@@ -1,7 +1,7 @@
 -- Translates between the local URLs that a browser uses and the public URLs that an application knows.
 -- Two tables precede this text:
 --   ORIGINS  The public origin of each local port.
---   TARGETS  For each public "host:port", a local port or the text that replaces it.
+--   TARGETS  For each public "host:port" or "host:port/segment", a local port or the text that replaces it.
 
 local DEFAULT_PORTS = { http = 80, ws = 80, https = 443, wss = 443 }
 local LOCAL_SCHEMES = { http = "http:", https = "http:", ws = "ws:", wss = "ws:" }
@@ -60,8 +60,9 @@ function Translator:new()
 end
 
 -- A tunnel can show this port under another number, so its URLs keep the request's.
-function Translator:find_authority(host, port)
-  local target = TARGETS[host:lower() .. ":" .. port]
+function Translator:find_authority(host, port, segment)
+  local key = host:lower() .. ":" .. port
+  local target = TARGETS[key] or segment and TARGETS[key .. "/" .. segment]
   if type(target) ~= "number" then return target end
   return target == self.port and self.authority or self.host .. ":" .. target
 end
@@ -80,7 +81,8 @@ function Translator:translate(text, limit)
     if start > limit then break end
     local digits = text:match("^:(%d+)", from)
     local port = digits or DEFAULT_PORTS[scheme or self.scheme]
-    local authority = scheme ~= "" and start > done and self:find_authority(host, port)
+    local authority = scheme ~= "" and start > done
+      and self:find_authority(host, port, text:match("^\\*/([%w_-]+)", from))
     if authority then
       parts[#parts + 1] = text:sub(done + 1, start - 1) .. (LOCAL_SCHEMES[scheme] or "")
         .. text:sub(slashes, last - #host) .. authority

@@ -8,7 +8,7 @@ PACKAGES=(
   mariadb-client-core mariadb-server mawk netbase nodejs openssl postgresql-15 python3 redis-server
   sed util-linux
 )
-PYTHON_PACKAGES=('moto[dynamodb,s3,ssm]==5.2.7' flask==3.1.2 flask-cors==6.0.1)
+PYTHON_PACKAGES=('moto[dynamodb,s3,ssm]==5.2.7' flask==3.1.2 flask-cors==6.0.1 hypercorn==0.18.0 defusedxml==0.7.1 pyjwt==2.10.1)
 # Every daemon and node unpacks the archive, so it omits large files that no test uses: documentation,
 # PostgreSQL's optional JIT compiler, and MariaDB's maintenance tools.
 UNUSED=(
@@ -31,6 +31,8 @@ build() {
     bookworm "$root" "${SOURCES[@]}"
   python3 -m pip install --quiet --no-compile --no-warn-conflicts --only-binary=:all: --python-version 3.11 \
     --target "$root/usr/local/lib/python3.11/dist-packages" "${PYTHON_PACKAGES[@]}"
+  # The official image has it in the same directory. Cognito needs none of its other dependencies.
+  python3 -m pip install --quiet --no-compile --no-deps --target "$root/opt/ministack" ministack==1.5.33
   configure
   tar --create --file "$archive.part" --directory "$root" "${UNUSED[@]/#/--exclude=}" .
   mv "$archive.part" "$archive"

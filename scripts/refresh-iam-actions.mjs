@@ -13,6 +13,7 @@ import {
 
 /** The API version of each service, and the resource types that the emulator has. */
 const SERVICES = {
+  'cognito-idp': ['2016-04-18', 'userpool'],
   dynamodb: ['2012-08-10', 'table'],
   s3: ['2006-03-01', 'bucket', 'object'],
   secretsmanager: ['2017-10-17', 'secret'],
@@ -109,6 +110,7 @@ const entries = {};
 for (const [service, { operations, shapes }] of Object.entries(botocore.models)) {
   for (const [name, operation] of Object.entries(operations)) {
     if (service === 'ssm' && !name.includes('Parameter')) continue;
+    if (operation.authtype === 'none') continue; // IAM does not decide who may sign in.
     const entry = describeAction(service, ACTIONS[`${service}:${name}`] ?? name);
     if (service !== 's3') {
       if (entry !== null) entries[`${service}:${name}`] = entry;

@@ -87,6 +87,7 @@ export type {
   LocalVolume,
   ResultDocument,
   SetupStep,
+  SignInResult,
   SkippedStack,
   StackResult,
   TestResult,

@@ -143,6 +143,7 @@ const LOCAL_SERVICES: { readonly [service: string]: LocalService } = {
     engines: { redis: ['redis'], valkey: ['valkey'] },
     defaultEngine: 'redis',
   },
+  Cognito: { runsAs: 'volume' },
   EFS: { runsAs: 'volume' },
   SQS: { runsAs: 'emulated', prefix: 'sqs', nameProperty: 'QueueName' },
   SNS: { runsAs: 'emulated', prefix: 'sns', nameProperty: 'TopicName' },

@@ -94,7 +94,11 @@ function checkPages(world: World, stack: Stack): readonly Finding[] {
       ({ sites = [], loadBalancers = [] }) =>
         sites.some(({ origin }) => new URL(origin).hostname === host) ||
         loadBalancers.some(({ hostnames }) => hostnames[0] === host),
-    ) || buckets.some(({ name }) => host.startsWith(`${name}.s3.`));
+    ) ||
+    buckets.some(({ name }) => host.startsWith(`${name}.s3.`)) ||
+    Object.values(world.emulators ?? {}).some(
+      ({ signIn }) => signIn?.hostPort && signIn.pools.some(({ hosts }) => hosts.includes(host)),
+    );
   return buckets.flatMap(({ name, linkedHosts = {} }) => {
     const resource = Object.values(stack.resources).find(
       ({ type, physicalId }) => type === 'AWS::S3::Bucket' && physicalId === name,

@@ -17,6 +17,7 @@ import {
   type World,
 } from '../../runtime/world/index.ts';
 import { listLocalDatabases } from './local-databases.ts';
+import { listSignInAssumptions, listSignIns } from './local-sign-in.ts';
 
 /** Returns the listeners, databases and outputs of a stack that answer on this machine. */
 export function getLocalListeners(
@@ -24,7 +25,7 @@ export function getLocalListeners(
   stack: Stack,
 ): Pick<
   StackResult,
-  'listeners' | 'databases' | 'localOutputs' | 'urls' | 'browserOutputs' | 'mailUrl'
+  'listeners' | 'databases' | 'localOutputs' | 'urls' | 'browserOutputs' | 'mailUrl' | 'signIn'
 > {
   const loadBalancers = listLocalLoadBalancers(world, stack);
   const published = buildListenerResults(
@@ -34,7 +35,13 @@ export function getLocalListeners(
   );
   if (world.kind !== 'docker') return published;
   const sites = listLocalSites(world, stack).filter(({ error }) => !error);
-  const named = sites.map((site) => toSiteUrl(world, site));
+  const signIn = listSignIns(world, stack);
+  const named = [
+    ...sites.map((site) => toSiteUrl(world, site)),
+    ...signIn.flatMap(({ url, domains, logicalId }) =>
+      domains.map((name) => ({ url, publicUrl: `https://${name}`, logicalId })),
+    ),
+  ];
   const hasOwnPages = sites.some(({ frontEnd, servesOnlyFiles }) => frontEnd && !servesOnlyFiles);
   const rank = ({ servesOnlyFiles }: LocalSite): number =>
     Number(hasOwnPages && servesOnlyFiles === true);
@@ -64,6 +71,7 @@ export function getLocalListeners(
   return {
     ...published,
     ...(mailUrl && { mailUrl }),
+    ...(signIn.length > 0 && { signIn }),
     ...(shown.length + ports.length > 0 && { urls: [...shown, ...ports] }),
     ...(named.length > 0 && {
       browserOutputs,
@@ -98,7 +106,7 @@ export function localizeAddresses(
   return { text, hosts };
 }
 
-/** Describes how the stack's local load balancers, distributions and APIs differ from those on AWS. */
+/** Describes how the stack's local load balancers, distributions, APIs and user pools differ from those on AWS. */
 export function listListenerAssumptions(world: World, stack: Stack): readonly string[] {
   const sites = listLocalSites(world, stack).flatMap(({ origin, resources, omitted, error }) => {
     if (error !== undefined) return `${origin} has no local URL: ${error}`;
@@ -115,7 +123,7 @@ export function listListenerAssumptions(world: World, stack: Stack): readonly st
         : [];
     },
   );
-  return [...new Set(sites), ...loadBalancers];
+  return [...new Set(sites), ...loadBalancers, ...listSignInAssumptions(world, stack)];
 }
 
 export function toSiteUrl(

@@ -14,6 +14,7 @@ import {
 import { recordAssumptionOnce } from '../../runtime/loop/assumptions.ts';
 import { getStackSettings, type World } from '../../runtime/world/index.ts';
 import { ensureEnvironment } from '../workspace/environments.ts';
+import { readClientSecret } from './client-secrets.ts';
 import { readCrossRegionImports } from './cross-region-references.ts';
 import { classifyHandler } from './handler-kinds.ts';
 
@@ -77,7 +78,7 @@ export function createScenarioFunctions(
           because: `${name} never sends a response to the ResponseURL`,
         };
       }
-      const Data = readCrossRegionImports(request);
+      const Data = readCrossRegionImports(request) ?? readClientSecret(world, stack, request);
       const response =
         responds === 'success'
           ? ({ Status: 'SUCCESS', ...(Data && { Data }) } as const)

@@ -23,6 +23,7 @@ import { listUnassignedFindings } from './reports/outline.ts';
 import { fitScreen, SCREEN_ROWS } from './screen.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
 import { renderSetupStep } from './setup-text.ts';
+import { renderSignIn } from './sign-in-text.ts';
 import { omitSimulatedIds } from './simulated-ids.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
 import { formatSourceLocation } from './source-text.ts';
@@ -231,6 +232,7 @@ function renderStack(
     ...renderListeners(stack, page),
     ...renderDatabases(stack, page),
     ...renderInbox(stack, page),
+    ...renderSignIn(stack, result.stacks, page),
     ...(page.verbose ? renderResources(stack, page) : []),
   ];
 }

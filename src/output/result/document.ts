@@ -171,6 +171,22 @@ export interface InventionSummary {
   readonly value: string;
 }
 
+/** A user pool on this machine, with its test user. */
+export interface SignInResult {
+  readonly logicalId: string;
+  readonly userPoolId: string;
+  /** The origin of its API, its hosted page and its token endpoint. */
+  readonly url: string;
+  /** The host names that `url` stands for. */
+  readonly domains: readonly string[];
+  readonly username: string;
+  /** It is no secret. */
+  readonly password: string;
+  /** The groups of the stacks. The test user is added to each. */
+  readonly groups: readonly string[];
+  readonly clients: readonly { readonly logicalId: string; readonly clientId: string }[];
+}
+
 export interface StackResult {
   readonly stackName: string;
   /** The name under which `check` simulated the stack, if it is not `stackName`. */
@@ -201,6 +217,8 @@ export interface StackResult {
   readonly databases?: readonly DatabaseResult[];
   /** The URL of the inbox that keeps the mail of its containers. Absent unless `servers` has `mail`. */
   readonly mailUrl?: string;
+  /** The Cognito user pools that run locally for the stack. Absent if there are none. */
+  readonly signIn?: readonly SignInResult[];
   /** The local URL of each output that refers to one of the `listeners` or `databases`. */
   readonly localOutputs?: { readonly [name: string]: string };
   /** What answers on this machine, with the URL for a browser first. Only Docker has these. */

@@ -75,6 +75,7 @@ export type {
   ServiceEventResult,
   ServiceResult,
   SetupStep,
+  SignInResult,
   SkippedStack,
   StackEventResult,
   StackResult,

@@ -23,4 +23,5 @@ export { describeInventedSecrets } from './invented-secrets.ts';
 export { isInventedInput, listInventedValues, traceSettings } from './invented-values.ts';
 export type { WarmingService, WarmUp } from './rehearsal.ts';
 export { createBackingServices, warmUpServices } from './services.ts';
+export { listUserPools, namesPool } from './sign-in/pools.ts';
 export { revealVariables } from './workloads.ts';

@@ -13,16 +13,22 @@ import { createClusterNameService } from './names/cluster-names.ts';
 import { createNameService } from './names/service.ts';
 import type { WarmingService, WarmUp } from './rehearsal.ts';
 import { createRequirementService } from './requirements.ts';
+import { createSignInService } from './sign-in/service.ts';
 
 /** The local replacements for what AWS provides to tasks. */
-const FACTORIES: readonly ((context: BackingContext) => WarmingService)[] = [
+const FACTORIES: readonly ((
+  context: BackingContext,
+) => WarmingService | readonly WarmingService[])[] = [
   createNameService, // First, so that it can block the hosts of the others.
   createClusterNameService,
   createDatabaseService, // Before the emulator, because the authority of a proxy covers that too.
   createTestServerService,
   createFileSystemService,
   createDataVolumeService,
-  createAwsService,
+  (context) => {
+    const aws = createAwsService(context);
+    return [aws, createSignInService(context, aws)];
+  },
   createMetadataService,
   createLoadBalancerService,
   (context) => addHostNetworkTunnels(context, createHealthCheckService(context)),
@@ -30,7 +36,7 @@ const FACTORIES: readonly ((context: BackingContext) => WarmingService)[] = [
 ];
 
 export function createBackingServices(context: BackingContext): readonly WarmingService[] {
-  return FACTORIES.map((create) => create(context));
+  return FACTORIES.flatMap((create) => create(context));
 }
 
 /** A server that is unavailable is reported by the first task that needs it. */

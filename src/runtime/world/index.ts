@@ -61,6 +61,7 @@ export type {
   EmulatorState,
   ImageBuilds,
   ImageFacts,
+  LocalUserPool,
   NestedChangeSet,
   ObservedImages,
   ReplayedCall,

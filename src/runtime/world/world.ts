@@ -188,8 +188,26 @@ export interface EmulatorState {
   isPubliclyCertified?: true;
   /** Why it did not save its data when it was last asked to. */
   saveFailure?: string;
+  /** Set once the user pools of the account have been needed. It relays the requests for them. */
+  signIn?: { readonly hostPort?: number; readonly pools: readonly LocalUserPool[] };
   /** The resources that this tool created in it. */
   readonly created: { [arn: string]: CreatedResource };
+}
+
+export interface LocalUserPool {
+  readonly id: string;
+  readonly issuer: string;
+  /** The host names of its domains. */
+  readonly hosts: readonly string[];
+  readonly clientIds: readonly string[];
+  /** The login of its test user, which is no secret. */
+  readonly username: string;
+  readonly password: string;
+  readonly groups: readonly string[];
+  /** What it has on AWS, but not here. */
+  readonly omitted: readonly string[];
+  /** Why it does not run. */
+  readonly error?: string;
 }
 
 export interface CreatedResource extends EmulatedResourceId {

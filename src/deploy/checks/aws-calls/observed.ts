@@ -15,6 +15,7 @@ import {
   toQualifiedStackName,
   type World,
 } from '../../../runtime/world/index.ts';
+import { CALLED_KINDS } from '../resource-access/kinds.ts';
 import { listNamedResources, type NamedResource } from '../resource-access/references.ts';
 
 /** A call, with the ARN that its resource has in one world. */
@@ -87,7 +88,10 @@ function replaceArn(
 }
 
 function indexResources(world: World): ReadonlyMap<string, NamedResource> {
-  const resources = listNamedResources(Object.values(world.engine.stacks).filter(isUndeleted));
+  const resources = listNamedResources(
+    Object.values(world.engine.stacks).filter(isUndeleted),
+    CALLED_KINDS,
+  );
   return new Map(
     resources.flatMap((one) =>
       one.owner ? [[toResourcePath(world, one.owner.stack, one.owner.logicalId), one]] : [],

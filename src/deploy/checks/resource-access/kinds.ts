@@ -125,6 +125,20 @@ export const RESOURCE_KINDS: { readonly [type: string]: ResourceKind } = {
   },
 };
 
+/** Only an observed call needs a permission on a user pool: verifying tokens and signing in need none. */
+export const CALLED_KINDS: typeof RESOURCE_KINDS = {
+  ...RESOURCE_KINDS,
+  'AWS::Cognito::UserPool': {
+    noun: 'user pool',
+    service: 'cognito-idp',
+    nameProperty: 'UserPoolId',
+    label: /POOL/i,
+    actions: ['AdminGetUser'],
+    grants: ['grant'],
+    arnPrefix: 'userpool/',
+  },
+};
+
 /** Derives a resource's name and ARN from its physical ID, which is a name, an ARN or a URL. */
 export function identifyResource(
   { service, arnPrefix }: ResourceKind,

@@ -33,10 +33,13 @@ const OTHER_SYSTEM =
 /** Variables that only describe the deployment. */
 const DESCRIPTION = /^(OTEL_RESOURCE_ATTRIBUTES|DD_TAGS)$/;
 
-export function listNamedResources(stacks: readonly Stack[]): readonly NamedResource[] {
+export function listNamedResources(
+  stacks: readonly Stack[],
+  kinds = RESOURCE_KINDS,
+): readonly NamedResource[] {
   return stacks.flatMap((stack) =>
     Object.values(stack.resources).flatMap(({ type, logicalId, physicalId }) => {
-      const kind = RESOURCE_KINDS[type];
+      const kind = kinds[type];
       const model = stack.model.resources[logicalId];
       if (kind === undefined || model === undefined || !physicalId) return [];
       return {

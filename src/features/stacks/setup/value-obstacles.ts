@@ -1,17 +1,22 @@
 // Names the placeholders that a container rejects, and the services that it needs but that do not run.
 
 import { isFailedRequest, listUnsetVariables } from '../../../base/messages/index.ts';
+import { type Stack } from '../../../cloudformation/engine/index.ts';
+import { listSignIns } from '../../../deploy/outcomes/local-sign-in.ts';
+import { listUserPools, namesPool } from '../../../runtime/backing/index.ts';
 import {
   type ConfigEntry,
   listNamedStandIns,
   readServerVariable,
 } from '../../../runtime/containers/index.ts';
+import { type World } from '../../../runtime/world/index.ts';
 import type { SetupContainer } from './containers.ts';
 import { type Obstacle, type SetupFacts, selectOutput } from './obstacle.ts';
 
+const OUTSIDE_POOL = 'a Cognito user pool outside the stacks';
 /** Each has the variables that show it, and the words of those that can switch it off. */
 const ABSENT_SERVICES: readonly (readonly [name: string, sign: RegExp, topic: RegExp])[] = [
-  ['Amazon Cognito', /COGNITO|USER_?POOL/i, /AUTH|COGNITO|LOGIN/i],
+  [OUTSIDE_POOL, /COGNITO|USER_?POOL/i, /AUTH|COGNITO|LOGIN/i],
   ['Amazon Bedrock', /BEDROCK/i, /BEDROCK|LLM|MODEL|(^|_)AI_/i],
   ['the API of Amazon SES', /(^|_)SES(_(?!SMTP)|$)/i, /MAIL|SES/i],
   ['OpenSearch', /(OPEN|ELASTIC)_?SEARCH/i, /SEARCH/i],
@@ -67,7 +72,7 @@ export function listValueObstacles(
 }
 
 export function listAbsentServices(facts: SetupFacts): readonly Obstacle[] {
-  return facts.containers.flatMap(({ key, definition, service, values, task }) => {
+  return facts.containers.flatMap(({ key, definition, service, values, task, stack }) => {
     const { testVariables = [] } = task.local[definition.name] ?? {};
     const names = [...definition.environment, ...definition.secrets].map(({ name }) => name);
     return ABSENT_SERVICES.flatMap(([name, sign, topic]): Obstacle | [] => {
@@ -77,6 +82,7 @@ export function listAbsentServices(facts: SetupFacts): readonly Obstacle[] {
       );
       if (
         !service ||
+        (name === OUTSIDE_POOL && hasOwnPool(facts.world, stack, values)) ||
         signs.length === 0 ||
         [...switches, ...signs].some((one) => testVariables.includes(one))
       )
@@ -92,6 +98,14 @@ export function listAbsentServices(facts: SetupFacts): readonly Obstacle[] {
       return { text, entries };
     });
   });
+}
+
+function hasOwnPool(world: World, stack: Stack, values: SetupContainer['values']): boolean {
+  const text = [...values.values()].join();
+  return (
+    listSignIns(world, stack).length > 0 ||
+    listUserPools([world]).some((pool) => namesPool(text, pool))
+  );
 }
 
 function formatNames(names: readonly string[]): string {

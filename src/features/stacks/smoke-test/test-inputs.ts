@@ -5,6 +5,7 @@ import { findUserCredentials, replaceCredentials } from '../../../base/host/inde
 import { listStackTree } from '../../../cloudformation/engine/index.ts';
 import type { DeployedStack } from '../../../deploy/execution/deploy-stacks.ts';
 import { getLocalListeners } from '../../../deploy/outcomes/local-listeners.ts';
+import { listSignIns } from '../../../deploy/outcomes/local-sign-in.ts';
 import type { SmokeTestContext } from '../../../deploy/requests/operations.ts';
 import { hideCredentials } from '../../../deploy/targets/cdk/credentials.ts';
 import { NO_EMULATOR } from '../../../runtime/backing/index.ts';
@@ -47,6 +48,7 @@ export function collectTestInputs(
       ...(url && { OVERCAST_CFN_URL: url }),
       ...databases,
       ...(mailUrl && { OVERCAST_CFN_MAIL_URL: mailUrl }),
+      ...listSignInVariables(deployed),
       AWS_ENDPOINT_URL: findEmulatorUrl(world, stack) ?? NO_EMULATOR.remote,
       AWS_ACCESS_KEY_ID: 'test',
       AWS_SECRET_ACCESS_KEY: 'test',
@@ -54,6 +56,28 @@ export function collectTestInputs(
       AWS_DEFAULT_REGION: stack.place.region,
     },
   };
+}
+
+/** Each pool and client has variables that end with its logical ID. The first also has them without. */
+function listSignInVariables(deployed: readonly DeployedStack[]): Record<string, string> {
+  const pools = deployed.flatMap(({ world, stack }) =>
+    listStackTree(world.engine, stack).flatMap((member) => listSignIns(world, member)),
+  );
+  const values = pools.flatMap(({ logicalId, url, userPoolId, username, password, clients }) => [
+    ...Object.entries({
+      URL: url,
+      POOL_ID: userPoolId,
+      USERNAME: username,
+      PASSWORD: password,
+    }).map(([name, value]) => ({ name, logicalId, value })),
+    ...clients.map((one) => ({ name: 'CLIENT_ID', logicalId: one.logicalId, value: one.clientId })),
+  ]);
+  return Object.fromEntries(
+    values.toReversed().flatMap(({ name, logicalId, value }) => [
+      [`OVERCAST_CFN_COGNITO_${name}`, value],
+      [`OVERCAST_CFN_COGNITO_${name}_${logicalId.replace(/\W/g, '_')}`, value],
+    ]),
+  );
 }
 
 /** Returns this process's variables without its AWS settings, and without stale values of the withheld outputs. */
@@ -68,7 +92,10 @@ export function inheritVariables(
     ...withheld.map((key) => `OUTPUT_${key}`),
   ];
   const kept = Object.entries(own)
-    .filter(([name]) => !/^(AWS_|OVERCAST_CFN_DATABASE_URL)/i.test(name) && !stale.includes(name))
+    .filter(
+      ([name]) =>
+        !/^(AWS_|OVERCAST_CFN_(DATABASE_URL|COGNITO_))/i.test(name) && !stale.includes(name),
+    )
     .map(([name, value = '']) => [name, replaceCredentials(value, credentials)]);
   const earlier = own['no_proxy'] || own['NO_PROXY'];
   const direct =

@@ -19,6 +19,8 @@ interface ActionData {
 export interface CallScope {
   readonly accountId: string;
   readonly resources: readonly EmulatedResource[];
+  /** The ARNs of the user pools. */
+  readonly pools?: readonly string[];
   /** Replaces secrets in text that the application chose with `*`, which IAM treats as unknown. */
   conceal(text: string): string;
 }
@@ -30,6 +32,8 @@ export function toApplicationCall(request: ObservedRequest, scope: CallScope): A
   if (!entry) return { service, region };
   const call = { service, region, action: entry.action };
   if (!entry.hasResource) return call;
+  const pool = scope.pools?.find((arn) => arn.endsWith(`:userpool/${request.name}`));
+  if (pool !== undefined) return { ...call, resource: pool };
   const owner = scope.resources.find((resource) => isNamed(resource, request));
   if (owner !== undefined)
     return { ...call, resource: part === '' ? owner.arn : `${owner.arn}/${scope.conceal(part)}` };

@@ -44,7 +44,7 @@ export function readBucketAccess(
 }
 
 /** A page has the local origin that stands for its public one. */
-function listLocalOrigins(
+export function listLocalOrigins(
   worlds: readonly World[],
 ): readonly (readonly [origin: string, local: string])[] {
   const ports = worlds

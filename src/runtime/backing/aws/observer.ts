@@ -33,6 +33,7 @@ const SCRIPT_DIRECTORY = '/overcast-cfn/observer';
 const SCRIPTS = [
   'observer',
   'browser',
+  'cognito',
   'corrections',
   'persistence',
   'snapshot',

@@ -18,8 +18,9 @@ import type { BackingContext } from '../context.ts';
 import { untilAborted } from '../data/launcher.ts';
 import type { WarmingService } from '../rehearsal.ts';
 import { listRehearsedTasks } from '../rehearsal.ts';
+import { COGNITO, describePool, findPoolUsage } from '../sign-in/usage.ts';
 import { describeCoverage, describeEmulatedResource } from './coverage.ts';
-import { createEmulator, type Emulator, toEmulatorKey } from './emulator.ts';
+import { createEmulator, type Emulator, type EmulatorStatus, toEmulatorKey } from './emulator.ts';
 import { listGivenResources } from './given-values.ts';
 import { describeMoto, MOTO_IMAGE, saveMoto } from './moto.ts';
 import { listEmulatedResources, omitSameNames } from './resources.ts';
@@ -28,8 +29,13 @@ import { adoptStores, hasStoreVolumes, isCurrent, listStores } from './store-vol
 import { findAwsUsage } from './usage.ts';
 import { buildAwsSettings, canCallAws, NO_EMULATOR } from './variables.ts';
 
+export interface AwsService extends WarmingService {
+  /** Starts the local emulator of an account, which no task need use. */
+  startEmulator(accountId: string, images: EmulatorState['images']): Promise<EmulatorStatus>;
+}
+
 /** Gives containers credentials, and an emulator with the deployment's queues, buckets and so on. */
-export function createAwsService(context: BackingContext): WarmingService {
+export function createAwsService(context: BackingContext): AwsService {
   const { world, host, values } = context;
   const emulators = new Map<string, Emulator>();
   const getEmulator = (key: string, state: EmulatorState) => {
@@ -66,6 +72,7 @@ export function createAwsService(context: BackingContext): WarmingService {
       usage.used.length > 0 ||
       usage.mayUseChosenName ||
       endpoint !== undefined ||
+      (!host.cluster && findPoolUsage(context, key, task.spec, usage.used).used.length > 0) ||
       (isLocal && (usage.readsValues ?? given.length > 0));
     const start = () => startEmulator(env.accountId, endpoint, task.owner.images, given);
     return { resources, usage, endpoint, start: isNeeded ? start : undefined };
@@ -75,6 +82,7 @@ export function createAwsService(context: BackingContext): WarmingService {
   const listStates = () => Object.entries(world.emulators ?? {});
   for (const [, state] of listStates()) adoptStores(context, state);
   return {
+    startEmulator: (accountId, images) => startEmulator(accountId, undefined, images),
     async prepareTask(task, key, signal): Promise<TaskAdditions> {
       const { spec } = task;
       const env = parseEnvironmentKey(key);
@@ -210,19 +218,31 @@ function noteEnd(context: BackingContext, state: EmulatorState): void {
   if (state.lost?.length) progress.note?.(`The AWS emulator had lost ${state.lost.join('; ')}`);
 }
 
+/** Whether a stack that uses the emulator is neither stopped nor being deleted. */
+export function isInUse(world: World, state: EmulatorState): boolean {
+  return listUsers(world, state).some(
+    ({ stack }) => stack.status !== 'DELETE_IN_PROGRESS' && !isStackStopped(world, stack),
+  );
+}
+
 /** Whether `stop` has halted every stack that uses the emulator. */
 function isPaused(world: World, state: EmulatorState): boolean {
   const users = listUsers(world, state);
   return users.length > 0 && users.every(({ stack }) => isStackStopped(world, stack));
 }
 
-/** Whether a task started without the emulator, and uses a resource that was deployed since. */
+/** Whether a task started without the emulator or a user pool, and uses a resource that runs by now. */
 export function lacksEmulator(world: World, key: EnvironmentKey, task: ContainerTask): boolean {
   const { spec, dependencies } = task;
-  if (dependencies?.emulated.length !== 0) return false;
-  if (!spec.containers.some((container) => canCallAws(spec, container))) return false;
+  if (dependencies === undefined || dependencies.emulated.includes(COGNITO)) return false;
   const resources = listEmulatedResources([world], parseEnvironmentKey(key).accountId);
   const { used } = findAwsUsage(world, key, spec, resources);
+  const lacksPool = findPoolUsage({ world, worlds: [] }, key, spec, used).used.some((pool) =>
+    dependencies.unavailable.every(({ name }) => name !== describePool(pool)),
+  );
+  if (lacksPool && findEndpoint(world, key, task) === undefined) return true;
+  if (dependencies.emulated.length > 0) return false;
+  if (!spec.containers.some((container) => canCallAws(spec, container))) return false;
   const wasTried = used.some((resource) =>
     dependencies.unavailable.some(({ name }) => name === describeEmulatedResource(resource)),
   );
@@ -267,7 +287,11 @@ export function listStackEndpoints(world: World) {
 }
 
 /** A standalone task has no stack, and uses the endpoint of any stack in its environment. */
-function findEndpoint(world: World, key: EnvironmentKey, { owner }: ContainerTask) {
+export function findEndpoint(
+  world: World,
+  key: EnvironmentKey,
+  { owner }: ContainerTask,
+): string | undefined {
   const { accountId, region } = parseEnvironmentKey(key);
   return listStackEndpoints(world).find(
     ({ stack }) =>

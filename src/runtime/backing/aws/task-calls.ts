@@ -10,6 +10,7 @@ import type { ApplicationCall } from '../../containers/index.ts';
 import { type ContainerTask, resolveContainerValues } from '../../containers/index.ts';
 import { getTestWindow } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
+import { listUserPools } from '../sign-in/pools.ts';
 import { type CallScope, toApplicationCall } from './actions.ts';
 import { findMissingValue } from './given-values.ts';
 import type { ObservedRequest } from './observer.ts';
@@ -32,6 +33,7 @@ export async function assignCalls(
   requests: readonly ObservedRequest[],
 ): Promise<void> {
   const nowMs = Date.now();
+  const pools = listUserPools([...context.worlds, context.world], accountId).map(({ arn }) => arn);
   const tasks = Object.entries(context.world.docker)
     .filter(([key]) => parseEnvironmentKey(key as EnvironmentKey).accountId === accountId)
     .flatMap(([, state]) => Object.values(state.tasks).map((task) => ({ state, task })))
@@ -61,7 +63,7 @@ export async function assignCalls(
       nowMs - (getTestWindow(context.world)?.startedAtMs ?? Number.POSITIVE_INFINITY);
     const calls = own.map(
       (request): ApplicationCall => ({
-        ...toApplicationCall(request, { accountId, resources, conceal }),
+        ...toApplicationCall(request, { accountId, resources, pools, conceal }),
         ...(request.ageMs <= testedMs && { isTested: true }),
       }),
     );

@@ -4,6 +4,7 @@ import type { EnvironmentKey } from '../../../base/common/index.ts';
 import { type Environment, getUrlSuffix, parseEnvironmentKey } from '../../../base/common/index.ts';
 import type { TaskAdditions } from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
+import { listUserPools } from '../sign-in/pools.ts';
 import { isAppRunnerInstance } from '../workloads.ts';
 import type { EmulatorAddress } from './client.ts';
 import { toAccessKey } from './observer.ts';
@@ -120,7 +121,7 @@ function listHosts(
   ];
 }
 
-/** Lists patterns that cover the redirected host names of all Regions that have stacks. */
+/** Lists patterns that cover the redirected host names of all Regions that have stacks, and the domains of user pools. */
 export function listCertificateHosts(worlds: readonly World[]): readonly string[] {
   const hosts = worlds
     .flatMap(({ accounts }) => Object.keys(accounts) as EnvironmentKey[])
@@ -130,7 +131,7 @@ export function listCertificateHosts(worlds: readonly World[]): readonly string[
         (part) => `*.${part}${getUrlSuffix(region)}`,
       ),
     );
-  return [...new Set(hosts)];
+  return [...new Set([...hosts, ...listUserPools(worlds).flatMap((pool) => pool.hosts)])];
 }
 
 export function listBucketHosts({ name, region }: EmulatedResource): readonly string[] {

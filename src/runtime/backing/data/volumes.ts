@@ -4,6 +4,7 @@ import {
   containsWord,
   type EnvironmentKey,
   mapStrings,
+  runsAs,
   toEnvironmentKey,
 } from '../../../base/common/index.ts';
 import type { ResourceReference } from '../../../base/events/index.ts';
@@ -145,7 +146,7 @@ export function findReferringStack(
   ignored: readonly string[] = [],
 ): string | undefined {
   if (assignedTo === null) return undefined;
-  const hasHosts = resource.type !== 'AWS::EFS::FileSystem' && !STORE_KINDS.has(resource.type);
+  const hasHosts = !runsAs(resource.type, 'volume') && !STORE_KINDS.has(resource.type);
   const names = hasHosts ? [...hosts, ...(server?.hostnames ?? [])] : [resource.id.toLowerCase()];
   const toRootName = (stackId: string): string => stackId.split('/')[1] ?? '';
   const stacks = listAllStacks(worlds).filter(
@@ -223,7 +224,7 @@ export function hasReleasedVolumes(context: Worlds): boolean {
   return listVolumes(context).some(({ volume, status }) => status !== 'in-stack' && !volume.isKept);
 }
 
-/** Keeps the volumes of databases, caches, file systems, buckets and tables, unless the deletion of their stack deletes their data. */
+/** Keeps the volumes of databases, caches, file systems, buckets, tables and user pools, unless the deletion of their stack deletes their data. */
 export function createDataVolumeService(context: VolumeContext): BackingService {
   const cluster = context.host?.cluster;
   return {

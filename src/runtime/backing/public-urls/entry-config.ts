@@ -13,7 +13,7 @@ export interface EntryInput {
   readonly sites: readonly (Site & LocalOrigin)[];
   /** The listeners, which links can also lead to. */
   readonly listeners: readonly LocalOrigin[];
-  /** For further public origins, the local host, port and path that replace them. */
+  /** For further public origins, which can have one path segment, the local host, port and path that replace them. */
   readonly links: readonly (readonly [origin: string, target: string])[];
   /** By the key of a proxy. */
   readonly addresses: { readonly [key: string]: string };
@@ -189,7 +189,10 @@ function formatTables({ sites, listeners, links }: EntryInput): string {
   const toKey = (origin: string, port = splitOrigin(origin).port): string =>
     `${splitOrigin(origin).host}:${port}`;
   const targets = new Map<string, string | number>([
-    ...links.map(([origin, target]) => [toKey(origin), target] as const),
+    ...links.map(
+      ([origin, target]) =>
+        [toKey(origin) + new URL(origin).pathname.replace(/^\/$/, ''), target] as const,
+    ),
     ...listeners.map(({ origin, hostPort }) => [toKey(origin), hostPort] as const),
     ...sites
       .toReversed()

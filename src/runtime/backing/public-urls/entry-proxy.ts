@@ -58,7 +58,11 @@ export function createEntryProxy(context: EntryContext): EntryProxy {
       applied = '';
       return saveSites(context, []);
     }
-    const rest = { addresses, listeners: listListeners(world), links: listBucketLinks(context) };
+    const rest = {
+      addresses,
+      listeners: listListeners(world),
+      links: [...listBucketLinks(context), ...listPoolLinks(world)],
+    };
     const digest = JSON.stringify([wanted, rest, plans.map(({ publish }) => publish)]);
     if (digest === applied) return;
     applied = digest;
@@ -202,4 +206,13 @@ function listBucketLinks({ world, worlds }: BackingContext): EntryInput['links']
       ),
     ];
   });
+}
+
+/** The host of an issuer also serves pools outside the stacks, so its link has the path. */
+function listPoolLinks({ emulators = {} }: World): EntryInput['links'] {
+  return Object.values(emulators).flatMap(({ signIn }) =>
+    (signIn?.hostPort ? signIn.pools : [])
+      .flatMap(({ issuer, hosts }) => [issuer, ...hosts.map((name) => `https://${name}`)])
+      .map((url) => [url, `127.0.0.1:${signIn?.hostPort}`] as const),
+  );
 }

@@ -22,7 +22,8 @@ export interface Applications {
   /** All settings of their containers, in lowercase. They can contain secrets. */
   readonly text: string;
   readonly groups: readonly string[];
-  readonly usesBucket?: boolean;
+  /** Whether they send a browser to a bucket or to the hosted page of a user pool. */
+  readonly linksToAws?: boolean;
   /** The `publicUrls` of the configuration. */
   readonly configured: readonly string[];
 }
@@ -102,7 +103,7 @@ function listHosts(
   store: ResourceStore,
   plan: ProxyPlan,
   rules: readonly HostRule[],
-  { variables, text, usesBucket }: Applications,
+  { variables, text, linksToAws }: Applications,
 ): readonly string[] {
   const [own, ...records] = plan.hostnames;
   const recorded = listRecordSets(store)
@@ -127,8 +128,8 @@ function listHosts(
   const needsOwn =
     own !== undefined &&
     (text.includes(own) ||
-      // Only a public name translates the presigned URLs, which have the address of a container.
-      (usesBucket && names.length + examples.length === 0) ||
+      // Only a public name translates such links. A presigned URL has the address of a container.
+      (linksToAws && names.length + examples.length === 0) ||
       variables.some(
         ({ name, value }) => OWN_ADDRESS.test(name) && value.includes('.amazonaws.com'),
       ) ||

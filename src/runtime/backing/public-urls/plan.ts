@@ -24,6 +24,7 @@ import { MOTO_PORT } from '../aws/moto.ts';
 import { listStackEndpoints } from '../aws/service.ts';
 import type { BackingContext } from '../context.ts';
 import type { ProxyPlan } from '../load-balancers/plan.ts';
+import { listUserPools } from '../sign-in/pools.ts';
 import { listApiSites } from './apis.ts';
 import { listDistributionSites } from './distributions.ts';
 import { type Applications, listNamedSites, toUpstream } from './names.ts';
@@ -145,9 +146,14 @@ function describeApplications(world: World, { id, env, groups }: ProxyPlan): App
     containers.map((one) => [one, listContainerSettings(account, one)]),
   ).toLowerCase();
   return {
-    usesBucket: listResourcesOfType(account.other, 'AWS::S3::Bucket').some(([name]) =>
-      containsWord(text, name),
-    ),
+    linksToAws:
+      listResourcesOfType(account.other, 'AWS::S3::Bucket').some(([name]) =>
+        containsWord(text, name),
+      ) ||
+      listUserPools([world]).some(
+        ({ id, hosts }) =>
+          hosts[0] && [id.toLowerCase(), ...hosts].some((name) => text.includes(name)),
+      ),
     variables: containers.flatMap(({ environment }) => environment),
     text,
     groups: services.flatMap(({ own }) => own),
