@@ -20,6 +20,8 @@ export interface NestedStack {
 
 /** Runs a stack's nested stacks. Calls return immediately; poll `describe` for the outcome. */
 export interface StackRunner {
+  /** Called for the update of a stack that was created without its template. */
+  noteSkippedUpdate?(request: NestedStackRequest): void;
   /**
    * @returns undefined if the template is unavailable
    * @throws UserError if CloudFormation rejects the request

@@ -10,7 +10,12 @@ import {
 } from '../../cloudformation/engine/index.ts';
 import { describeMissingCapabilities, type NoEchoValues } from '../../input/language/index.ts';
 import { recordAssumptions } from '../../runtime/loop/assumptions.ts';
-import { findActiveCall, getStackSettings, type World } from '../../runtime/world/index.ts';
+import {
+  findActiveCall,
+  getStackSettings,
+  noteUpdateRead,
+  type World,
+} from '../../runtime/world/index.ts';
 import {
   planDeploy,
   type StackPlan,
@@ -18,7 +23,12 @@ import {
   toUpdateRequest,
 } from '../planning/plan-deploy.ts';
 import { findExportInUse } from '../planning/stack-guards.ts';
-import { getTemplateFiles, openNestedTarget } from '../targets/nested-template.ts';
+import {
+  assumeNestedTemplate,
+  findNestedTemplate,
+  getTemplateFiles,
+  openNestedTarget,
+} from '../targets/nested-template.ts';
 
 export function createNestedStackRunner(
   world: World,
@@ -27,6 +37,7 @@ export function createNestedStackRunner(
   learn: (hidden: NoEchoValues) => void,
 ): StackRunner {
   const { stacks } = world.engine;
+  const root = (parent.rootId ?? parent.stackId).split('/')[1];
   const getOperation = () => assertDefined(parent.operation, 'handlers run during an operation');
   const plan = (stackName: string, request: NestedStackRequest): StackPlan | undefined => {
     const target = openNestedTarget(parent, getTemplateFiles(world, parent), stackName, request);
@@ -75,7 +86,22 @@ export function createNestedStackRunner(
       deleteStack(context, stack, [], isCleanUp ? { ofCleanUp: true } : {});
       return true;
     },
-    describe: (stackId: StackId) => stacks[stackId],
+    noteSkippedUpdate({ logicalId, templateUrl: url, parameters }) {
+      if (!world.base || getOperation().phase === 'restoring') return;
+      const files = getTemplateFiles(world, parent);
+      const reference = { url, parameters: Object.keys(parameters), parent: parent.model };
+      const file = findNestedTemplate(url, files) ?? assumeNestedTemplate(reference, files);
+      noteUpdateRead(world, `template ${root}/${logicalId}`, file);
+    },
+    describe(stackId: StackId) {
+      const stack = stacks[stackId];
+      // A later rollback restores the outputs of the base.
+      if (world.base && stack?.status.startsWith('UPDATE_COMPLETE')) {
+        const owner = Object.values(parent.resources).find((one) => one.physicalId === stackId);
+        noteUpdateRead(world, `outputs ${root}/${owner?.logicalId}`, JSON.stringify(stack.outputs));
+      }
+      return stack;
+    },
   };
 }
 

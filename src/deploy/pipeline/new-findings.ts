@@ -133,6 +133,11 @@ function canExcuse(old: FindingResult, next: FindingResult, stacks: BaseRun['sta
 }
 
 /** The note has no location, because the files of the base are not the user's working copy. */
+/** Whether a finding stands for an error that a creation of the base has. */
+export function isBaseNote({ severity, introduced, where, evidence }: FindingResult): boolean {
+  return severity === 'note' && introduced === false && where === null && evidence.length === 0;
+}
+
 function toBaseNote({
   code,
   stackName,

@@ -13,6 +13,7 @@ import { offerDockerfiles } from '../checks/failed-pulls.ts';
 import { addHelperScriptWarnings } from '../checks/helper-scripts.ts';
 import { addImportWarnings } from '../checks/invented-imports.ts';
 import { addLaterOperationNotes } from '../checks/later-operations.ts';
+import { addNestedInputWarnings } from '../checks/nested-inputs.ts';
 import { addIdleServiceWarnings } from '../checks/next-tasks/idle-services.ts';
 import { addNextTaskWarnings } from '../checks/next-tasks/index.ts';
 import { addScheduleWarnings } from '../checks/next-tasks/scheduled-tasks.ts';
@@ -88,6 +89,7 @@ const PIPELINE = {
     edges: forEachStack(addEdgeWarnings),
     jobs: forEachStack(addJobFindings),
     schedules: addScheduleWarnings,
+    'nested-inputs': forEachStack(addNestedInputWarnings),
     locate: forEachStack(locateFindings),
     'retained-names': forEachStack(explainRetainedNames),
     'taken-names': forEachStack(explainTakenNames),

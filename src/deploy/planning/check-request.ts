@@ -19,6 +19,7 @@ import {
   type CompileInputs,
   compile,
   type GeneratedPlaceholder,
+  hasPendingToken,
   readPlaceholderTable,
 } from '../../input/language/index.ts';
 import { omitSecrets, type Template } from '../../input/template/index.ts';
@@ -26,6 +27,7 @@ import {
   countOperations,
   getSeedSuffix,
   isContinued,
+  noteUpdateRead,
   type RejectedPart,
   type World,
 } from '../../runtime/world/index.ts';
@@ -200,7 +202,6 @@ function compileRequest(
     substitutions: files.substitutions,
     deployed: isRepeated ? existing.model : undefined,
     earlier: isNew ? undefined : readPlaceholderTable(existing.model),
-    lateValues: existing?.model.origins?.lateValues,
     onChoice: options.onChoice,
     onUnknown: options.onUnknown,
     ...(target.parentResource && { parentResource: target.parentResource }),
@@ -228,6 +229,16 @@ function compileRequest(
     : result.model;
   const changed = isNew ? [] : describeChangedValues(existing.model, model);
   if (changed.length > 0) options.onChangedValue?.();
+  for (const [name, { shown, noEcho }] of Object.entries(
+    world.base && !target.parentResource ? model.parameters : {},
+  ))
+    if (
+      !noEcho &&
+      !hasPendingToken(shown) &&
+      Object.hasOwn(target.parameters, name) &&
+      model.origins?.inputs[`parameter ${name}`]?.kind !== 'invented'
+    )
+      noteUpdateRead(world, `parameter ${name} of ${stackName}`, shown);
   const inventions = [...(target.inventions ?? []), ...result.inventions];
   const body = {
     original,

@@ -21,10 +21,16 @@ import {
 import {
   createPendingToken,
   expandStack,
+  hasPendingToken,
   type StackOutputReference,
   type TemplateLookups,
 } from '../../input/language/index.ts';
-import { findDeployedActor, listAllStacks, type World } from '../../runtime/world/index.ts';
+import {
+  findDeployedActor,
+  listAllStacks,
+  noteUpdateRead,
+  type World,
+} from '../../runtime/world/index.ts';
 import { EXPORT_PREFIX } from '../seeding/cross-region-references.ts';
 import { getTargetSources } from '../targets/expand-target.ts';
 import { readIncludedFile, type TemplateFiles } from '../targets/included-files.ts';
@@ -76,6 +82,7 @@ export function createLookups(
   const account = world.accounts[toEnvironmentKey(place)];
   const isMissing = (kind: string) => (name: string) =>
     toArray(getMember(files.world['missing'], kind)).includes(name);
+  const { baseValues = {} } = files.substitutions ?? {};
   return {
     ssmParameter(name) {
       const found = [world, ...worlds].map(({ accounts }) => {
@@ -83,6 +90,9 @@ export function createLookups(
         return ssm && other && getParameter(ssm, other, name);
       });
       const known = found.find((parameter) => parameter !== undefined);
+      if (known && known.type !== 'SecureString') noteUpdateRead(world, `ssm ${name}`, known.value);
+      const value = baseValues[`ssm ${name}`];
+      if (known === undefined && value !== undefined) return { type: 'Any', value };
       const isDescribed = Object.hasOwn(account?.ssm.parameters ?? {}, name);
       const actor = isDescribed
         ? undefined
@@ -116,7 +126,13 @@ export function createLookups(
         ? createPendingToken(name)
         : undefined;
       const external = getOwnMember(account?.exports, name)?.toString();
-      return findExport(worlds, place, name) ?? upcoming ?? external;
+      const key = `export ${name}`;
+      return (
+        noteUpdateRead(world, key, findExport(worlds, place, name)) ??
+        upcoming ??
+        external ??
+        baseValues[key]
+      );
     },
     isParameterMissing: isMissing('ssm'),
     isExportMissing: isMissing('exports'),
@@ -132,7 +148,13 @@ export function createLookups(
       listLiveStacks(worlds, env)
         .filter((stack) => stack.stackName === stackName)
         .flatMap(({ outputs }) => Object.keys(outputs)),
-    stackOutput: (output) => findStackOutput(output, worlds, pending),
+    stackOutput(output) {
+      const key = `output ${output.stackName}.${output.outputName}`;
+      const [found, value] = [findStackOutput(output, worlds, pending), baseValues[key]];
+      if (typeof found === 'string') return value === undefined ? found : { value };
+      if (!hasPendingToken(found.value)) noteUpdateRead(world, key, found.value);
+      return found;
+    },
     availabilityZones: listAvailabilityZones,
     listAttributes(typeName) {
       const facts = registry.facts(typeName);

@@ -57,9 +57,11 @@ export function parseS3Url(url: string, others: readonly RegExp[] = []): S3Locat
  */
 export function findNestedTemplate(
   url: string,
-  { folder, assets, world, readObject }: TemplateFiles,
+  { folder, assets, world, readObject, substitutions }: TemplateFiles,
 ): string | undefined {
   if (readObject !== undefined) return url; // Opening it fails if there is no such object.
+  const ofBase = substitutions?.baseValues?.[`template ${url}`];
+  if (ofBase !== undefined) return ofBase;
   const address = parseS3Url(url);
   const artifacts = Object.entries(isObject(world['artifacts']) ? world['artifacts'] : {});
   const matches = (name: string) => name === url || isSame(parseS3Url(name), address);

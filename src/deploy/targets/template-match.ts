@@ -1,5 +1,6 @@
+import { basename } from 'node:path';
 import { unescape as unescapeUrl } from 'node:querystring';
-import { UserError } from '../../base/common/index.ts';
+import { isMisspelling, UserError } from '../../base/common/index.ts';
 import { resolve } from '../../base/host/index.ts';
 import { listInventedValues, type StackModel } from '../../input/language/index.ts';
 import { describeNestedMismatch, listNestedCandidates } from '../../input/template/index.ts';
@@ -48,6 +49,22 @@ export function matchTemplate(
   if (files[0] !== undefined) return { kind: 'one', file: files[0] };
   const { file, problem } = fitting[0] ?? {};
   return file && problem ? { kind: 'unusable', file, problem } : { kind: 'none' };
+}
+
+/** Finds the only template that accepts the parameters, and whose name the URL nearly has. */
+export function findMisnamedTemplate(
+  { url, parameters }: TemplateReference,
+  templates: readonly string[] = [],
+): string | undefined {
+  const named = basename(unescapeUrl(url.replace(/[?#].*/, '')));
+  const toStem = (name: string): string =>
+    name.replace(/(\.(ya?ml|json|template))+$/i, '').toLowerCase();
+  if (templates.some((file) => basename(file) === named)) return undefined;
+  const [file, other] = templates.filter((one) => {
+    const [wanted, stem] = [toStem(named), toStem(basename(one))];
+    return (wanted === stem || isMisspelling(wanted, stem)) && !findProblem(one, parameters);
+  });
+  return other === undefined ? file : undefined;
 }
 
 function findProblem(file: string, parameters: readonly string[]): string | undefined {

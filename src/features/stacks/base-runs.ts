@@ -4,6 +4,12 @@ import type { EnvironmentKey } from '../../base/common/index.ts';
 import { addCached, findCached } from '../../base/host/index.ts';
 import { forkMemoryStore } from '../../base/store/index.ts';
 import type { ReusedReports } from '../../deploy/documents/reused-reports.ts';
+import {
+  applyBaseInputs,
+  type BaseInput,
+  completeBaseInputs,
+  listBaseInputs,
+} from '../../deploy/origins/base-values.ts';
 import type { InvalidBase } from '../../deploy/pipeline/base-failure.ts';
 import type { BaseRun } from '../../deploy/pipeline/new-findings.ts';
 import {
@@ -14,7 +20,6 @@ import {
 } from '../../deploy/requests/index.ts';
 import { toBasePurpose } from '../../deploy/requests/purpose.ts';
 import { applyDrift } from '../../deploy/seeding/apply-drift.ts';
-import { fillLateParameters } from '../../deploy/seeding/late-parameters.ts';
 import { listRefutedFaults } from '../../deploy/seeding/running-tasks.ts';
 import { omitGivenImages } from '../../deploy/targets/base-images.ts';
 import { omitBaseParameters } from '../../deploy/targets/base-targets.ts';
@@ -79,6 +84,8 @@ export interface Comparison extends Versions {
   readonly unreadable: readonly InvalidBase[];
   readonly request: ResolvedDeploy;
   readonly deploy: Deploy;
+  /** What the base lacks here, as far as that is known. */
+  readonly inputs?: readonly BaseInput[];
 }
 
 export interface Update extends Outcome {
@@ -115,12 +122,13 @@ interface ReusableBase {
 async function deployVersion(
   workspace: Workspace,
   request: ResolvedDeploy,
-  stacks: OpenedInputs['stacks'],
-  { base: { scenario }, head, cacheOwner, deploy }: Comparison,
+  given: OpenedInputs['stacks'],
+  { base: { scenario }, head, cacheOwner, deploy, inputs = [] }: Comparison,
 ): Promise<{ readonly workspace: Workspace; readonly outcome: Outcome }> {
+  const stacks = given.map((one) => applyBaseInputs(one, inputs));
   const run = (): Promise<Outcome> => deploy(workspace, request, { stacks, scenario, notes: [] });
   // A trial edits the files that a new version reads.
-  if (!cacheOwner || usesContainers(request) || stacks.some((stack) => head.stacks.includes(stack)))
+  if (!cacheOwner || usesContainers(request) || given.some((stack) => head.stacks.includes(stack)))
     return { workspace, outcome: await run() };
   const key = `base ${identifySimulation(request, [stacks], { scenario })}`;
   const isDeployed = request.purpose?.kind === 'deployed-base';
@@ -164,6 +172,20 @@ export async function updateAccount(
   };
 }
 
+/** Reads the inputs of a base from its account, before or after the update. */
+export function readBaseInputs(
+  { workspace }: BaseAccount,
+  { request: { lockTimeoutMs }, inputs = [], base, head }: Comparison,
+): Promise<readonly BaseInput[]> {
+  return runTransaction(workspace, { lockTimeoutMs }, 'deploy', async ({ worlds }) => {
+    const world = worlds.find((one) => one.base !== undefined);
+    if (world === undefined) return inputs;
+    return world.base?.isDeploying
+      ? listBaseInputs(world, inputs)
+      : completeBaseInputs(world, inputs, { base: base.stacks, head: head.stacks });
+  });
+}
+
 /** Collects the findings that `check` reports for the base alone. */
 export async function examineBase(
   { clock }: Workspace,
@@ -203,7 +225,6 @@ function finishBase(
       delete world.continuation;
       // The update would otherwise report the failures of the base as its own.
       for (const stack of Object.values(world.engine.stacks)) delete stack.waivedFailures;
-      fillLateParameters(world);
       applyDrift(world, scenario);
       for (const { faults, observation } of listRefutedFaults(world, scenario)) {
         base.disproved.push(...faults);

@@ -1,5 +1,6 @@
 // Deploys the base of an update in a throwaway account, and then the new version on top of it.
 
+import { hasSameValues } from '../../deploy/origins/base-values.ts';
 import {
   buildBaseFailure,
   createBaseWarning,
@@ -15,6 +16,7 @@ import {
   type Deploy,
   examineBase,
   prepareAccount,
+  readBaseInputs,
   type Update,
   updateAccount,
   usesContainers,
@@ -32,7 +34,9 @@ export interface ComparedUpdate {
 }
 
 /** A base that was deployed and updated, or the failure that prevented the update. */
-type Attempt = { readonly account: BaseAccount; readonly update: Update } | ComparedUpdate;
+type Attempt =
+  | { readonly account: BaseAccount; readonly update: Update; readonly comparison: Comparison }
+  | ComparedUpdate;
 
 /**
  * Takes the base as deployed, updates it, and says which findings the update introduces. With
@@ -45,23 +49,67 @@ export async function updateBase(
   deploy: Deploy,
 ): Promise<ComparedUpdate> {
   const given = { unreadable: [], ...versions, request, deploy };
-  const first = await deployAndUpdate(workspace, given);
+  const first = await updateWithRealValues(workspace, await addStoredValues(workspace, given));
   const fitted = await chooseCommonValues(first, given);
   const attempt = fitted
-    ? await deployAndUpdate(createWorkspace({ clock: workspace.clock }), fitted)
+    ? await updateWithRealValues(createWorkspace({ clock: workspace.clock }), fitted)
     : first;
   if (!('update' in attempt)) return attempt;
-  const { account, update } = attempt;
-  return { outcome: await compare(account, update, fitted ?? given), invalid: account.invalid };
+  const { account, update, comparison } = attempt;
+  return { outcome: await compare(account, update, comparison), invalid: account.invalid };
 }
 
-async function deployAndUpdate(workspace: Workspace, comparison: Comparison): Promise<Attempt> {
+/** A real value can reveal a template, and that can reveal further values. */
+const MAX_REPEATS = 4;
+
+/** Repeats the comparison until the base has the values that both versions read. See `base-values.ts`. */
+async function updateWithRealValues(
+  workspace: Workspace,
+  comparison: Comparison,
+  repeats: number = usesContainers(comparison.request) ? 0 : MAX_REPEATS,
+): Promise<Attempt> {
+  const { inputs: given = [] } = comparison;
+  const account = await deployValidBase(workspace, comparison);
+  if (!('workspace' in account)) return account;
+  let inputs = await readBaseInputs(account, comparison);
+  if (repeats === 0 || hasSameValues(given, inputs)) {
+    const update = await updateAccount(account, comparison);
+    if (repeats > 0 && inputs.length > 0 && !update.interrupted)
+      inputs = await readBaseInputs(account, { ...comparison, inputs });
+    if (repeats === 0 || hasSameValues(given, inputs)) return { account, update, comparison };
+  }
+  return updateWithRealValues(
+    createWorkspace({ clock: workspace.clock }),
+    { ...comparison, inputs },
+    repeats - 1,
+  );
+}
+
+/** A base in containers is deployed only once, so a simulation shows which values it stores too late. */
+async function addStoredValues({ clock }: Workspace, comparison: Comparison): Promise<Comparison> {
+  if (!usesContainers(comparison.request)) return comparison;
+  const request = {
+    ...omitProgress(comparison.request, 'interruptible'),
+    runtime: 'simulation',
+  } as const;
+  const account = await prepareAccount(
+    createWorkspace({ clock }),
+    { ...comparison, request },
+    undefined,
+  );
+  return { ...comparison, inputs: await readBaseInputs(account, comparison) };
+}
+
+async function deployValidBase(
+  workspace: Workspace,
+  comparison: Comparison,
+): Promise<BaseAccount | ComparedUpdate> {
   const { request, unreadable, needsValid, target, instruction } = comparison;
   const stop = (
     result: ResultDocument,
     invalid: readonly InvalidBase[],
     interrupted = false,
-  ): Attempt => ({
+  ): ComparedUpdate => ({
     outcome: buildBaseFailure({ result, interrupted }, target, instruction),
     invalid,
   });
@@ -73,8 +121,7 @@ async function deployAndUpdate(workspace: Workspace, comparison: Comparison): Pr
   if (outcome?.interrupted) return stop(outcome.result, [], true);
   const failure = invalid.at(-1);
   if (failure && (needsValid || !mayCreate)) return stop(failure.result, invalid);
-
-  return { account, update: await updateAccount(account, comparison) };
+  return account;
 }
 
 /**

@@ -1,7 +1,7 @@
 // Makes an earlier revision of a project available in a temporary directory.
 
 import { mkdirSync } from 'node:fs';
-import { UserError } from '../../base/common/index.ts';
+import { type Acceptance, UserError } from '../../base/common/index.ts';
 import { confineCopy, existsSync, isOutside, join, readUnconfined } from '../../base/host/index.ts';
 import { applyProjectConfig, listConfiguredPaths } from './apply-config.ts';
 import { type ConfigOptions, type ProjectConfig, readProjectConfig } from './config.ts';
@@ -19,6 +19,7 @@ export interface BaseProject extends ProjectVersion, Pick<Project, 'choices'> {
   readonly listsImages: boolean;
   /** The names of its discovered and configured environments. */
   readonly environments: readonly string[];
+  readonly acceptances: readonly Acceptance[];
 }
 
 /**
@@ -63,6 +64,7 @@ export function loadBaseProject(
         candidate && {
           project: applyProjectConfig(discovered, candidate, files),
           listsImages,
+          acceptances: candidate.acceptances ?? [],
           environments: [...environments, ...candidate.environments],
         }
       );
@@ -80,6 +82,7 @@ export function loadBaseProject(
   return {
     project: discovered,
     listsImages: false,
+    acceptances: [],
     environments,
     ...configured,
     files,

@@ -14,6 +14,7 @@ import { findApps } from './find-apps.ts';
 import { type LinkedStacks, linkStacks } from './links.ts';
 import type { ParsedStack, Project, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
 import type { StackSettings } from './parameter-values.ts';
+import { isSameName } from './path-words.ts';
 import { getProjectSources } from './project-sources.ts';
 import { recoverExports } from './recover-exports.ts';
 import type { RootTemplate } from './root-templates.ts';
@@ -75,18 +76,30 @@ export function* discoverInSteps(
   const named = resolved ?? requested;
   const roots = omitOtherEnvironments(survey, named);
   const context = { survey, files, isConfigured: narrow !== undefined };
-  const chosen = roots
-    .toSorted((a, b) => Number(b.isChecked) - Number(a.isChecked))
-    .flatMap((root): readonly ConfiguredRoot[] => {
-      const { path, template } = root;
-      const base = { ...root, isUnused: unused.includes(path) };
-      if (template === undefined) return [{ ...base, fields: {}, values: {} }];
-      return chooseStacks(template, listOwn(settings, path), listOwn(stated, path), named).map(
-        (one) => ({ ...base, ...doubtUnreadValues(template, one, context) }),
-      );
-    });
+  const choose = (fallback: string | undefined): readonly ConfiguredRoot[] =>
+    roots
+      .toSorted((a, b) => Number(b.isChecked) - Number(a.isChecked))
+      .flatMap((root): readonly ConfiguredRoot[] => {
+        const { path, template } = root;
+        const base = { ...root, isUnused: unused.includes(path) };
+        if (template === undefined) return [{ ...base, fields: {}, values: {} }];
+        const [files, commands] = [listOwn(settings, path), listOwn(stated, path)];
+        const follows =
+          !root.isChecked &&
+          [...files, ...commands].some((one) => isSameName(one.environment, fallback ?? ''));
+        return chooseStacks(template, files, commands, follows ? fallback : named).map((one) => ({
+          ...base,
+          ...doubtUnreadValues(template, one, context),
+        }));
+      });
   const isNamed = named !== undefined;
-  const environment = named ?? findDefaultEnvironment(chosen.filter(isUsed), names, survey);
+  const first = choose(undefined);
+  const environment = named ?? findDefaultEnvironment(first.filter(isUsed), names, survey);
+  // A stack that the services only need belongs to their environment, and not to the one closest to production.
+  const isMixed = first.some(
+    (one) => one.settings?.environment && !isSameName(one.settings.environment, environment ?? ''),
+  );
+  const chosen = !isNamed && environment && isMixed ? choose(environment) : first;
   const configured =
     environment && (isNamed || names.length > 1)
       ? setSelectors(chosen, { environment, names, isNamed, survey })

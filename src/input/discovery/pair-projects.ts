@@ -1,12 +1,15 @@
 // Decides which stack or app of an earlier revision each one of the work tree updates.
 
+import { posix } from 'node:path';
 import { isObject } from '../../base/common/index.ts';
+import { listNestedReferences } from '../template/index.ts';
 import { readTemplate } from './config-stacks.ts';
 import { deletesStack } from './deploy-commands.ts';
 import { findSurvey } from './environments/survey.ts';
 import type { Project, ProjectApp, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
 import { parseParameterFile } from './parameter-values.ts';
 import { isSameName, keepBest, namesEnvironment } from './path-words.ts';
+import { mapNestedTree } from './template-uses.ts';
 
 export interface ProjectVersion {
   readonly project: Project;
@@ -52,7 +55,8 @@ export function findSuccessors(
   return successors;
 }
 
-export function pairStacks(head: ProjectVersion, base: ProjectVersion): StackPairs {
+export function pairStacks(head: ProjectVersion, whole: ProjectVersion): StackPairs {
+  const base = omitMisnamedChildren(head, whole);
   const [headPaths, basePaths] = [new Set(head.files.paths), new Set(base.files.paths)];
   const successors = findSuccessors(head, base);
   const paired = new Set(successors.values());
@@ -90,6 +94,35 @@ export function pairStacks(head: ProjectVersion, base: ProjectVersion): StackPai
   return { base: [...renamed, ...undiscovered], emptied, choices };
 }
 
+/** A template looks like a stack of its own for as long as its parent misnames it. */
+function omitMisnamedChildren(head: ProjectVersion, base: ProjectVersion): ProjectVersion {
+  const { stacks } = base.project;
+  const roots = head.project.stacks.map(({ template }) => template);
+  if (stacks.every(({ template }) => roots.includes(template))) return base;
+  const listLocations = ({ files }: ProjectVersion, path: string): readonly string[] =>
+    listNestedReferences(readTemplate(files, path)?.body ?? {}).map(({ location }) =>
+      JSON.stringify(location),
+    );
+  const corrected = [...mapNestedTree(roots, head.files).keys()].flatMap((parent) => {
+    const [before, after] = [listLocations(base, parent), listLocations(head, parent)];
+    return before.length < after.length ? [] : after.filter((one) => !before.includes(one));
+  });
+  const omitted = stacks.flatMap(({ name, template }) =>
+    !roots.includes(template) &&
+    corrected.some((one) => one.includes(`/${posix.basename(template)}"`))
+      ? name
+      : [],
+  );
+  if (omitted.length === 0) return base;
+  const kept = stacks
+    .filter(({ name }) => !omitted.includes(name))
+    .map((one) => ({
+      ...one,
+      dependsOn: (one.dependsOn ?? []).filter((name) => !omitted.includes(name)),
+    }));
+  return { ...base, project: { ...base.project, stacks: kept } };
+}
+
 /** CloudFormation cannot rename a stack. A name that no deployment states is only a label. */
 function isSecondStack(
   old: ProjectStack,
@@ -117,10 +150,17 @@ export function findRenamedEnvironment<Version extends ProjectVersion>(
   const { environment = '' } = head.project;
   const score = ([name, old]: readonly [string, Version]): number => {
     if (isSameName(name, environment)) return Number.POSITIVE_INFINITY;
+    // A new parameter file is no new name for a value that a template allows.
+    if (isStatedByTemplate(old, name) && !isStatedByTemplate(head, environment)) return 0;
     const [before, after] = [listValues(old, name), listValues(head, environment)];
     return before.size + after.size === 0 ? 1 : compare(before, after);
   };
   return keepBest([...removed], score).find((one) => score(one) >= MIN_SIMILARITY)?.[1];
+}
+
+function isStatedByTemplate({ project }: ProjectVersion, name: string): boolean {
+  const { statedIn } = project.deployments.find(({ environment }) => environment === name) ?? {};
+  return project.stacks.some(({ template }) => template === statedIn?.file);
 }
 
 /** Lists the settings of all stacks, except those that contain the name of the environment. */

@@ -33,8 +33,6 @@ export interface CompileInputs extends Environment {
   readonly deployed?: StackModel | undefined;
   /** The placeholders of the stack's previous version. Each is kept if its uses still accept it. */
   readonly earlier?: PlaceholderTable | undefined;
-  /** See `StackOrigins`. */
-  readonly lateValues?: { readonly [input: string]: string } | undefined;
   readonly onUnknown?: ((unknown: UnknownValue) => void) | undefined;
   /** Called for each value for which `--invent` has alternatives, even if compilation then fails. */
   readonly onChoice?: ((choice: PlaceholderChoice) => void) | undefined;
@@ -72,6 +70,8 @@ export interface Substitutions {
   readonly choices?: { readonly [key: string]: number };
   /** The placeholders that also suit the other stacks and revisions. */
   readonly values?: PlaceholderTable;
+  /** Only for a base: the real values of inputs that it lacks here. See `base-values.ts`. */
+  readonly baseValues?: PlaceholderTable;
 }
 
 /** Placeholders by the kind and the name of what they stand for, such as `export shared-vpc`. */

@@ -57,6 +57,7 @@ export {
   type InventedContainerValues,
   listInventedValues,
 } from './origins/invented-values.ts';
+export { listSsmReads } from './origins/ssm-reads.ts';
 export {
   getModelValue,
   listValueSources,

@@ -39,8 +39,6 @@ export interface StackOrigins {
   /** Lacks the exports and outputs of deployed stacks, and tokens that are not replaced. */
   readonly inputs: Origins;
   readonly reads: readonly InputRead[];
-  /** Only in a deployed base: the SSM value for which the placeholder of each input stands. */
-  readonly lateValues?: { readonly [input: string]: string };
   /** For a template that fails before any resource is created: what each message depends on. */
   readonly rejections?: { readonly [message: string]: readonly string[] };
 }

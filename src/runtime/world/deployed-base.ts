@@ -15,6 +15,8 @@ export interface DeployedBase extends AssumedResources {
   isDeploying: boolean;
   /** Identifies the faults that the base has and survives, which therefore do not stop an update. */
   readonly disproved: string[];
+  /** The real value of each input that the update has read. See `base-values.ts`. */
+  reads?: { [key: string]: string };
 }
 
 export function createDeployedBase(): DeployedBase {
@@ -32,6 +34,18 @@ export function waiveFault(base: DeployedBase, identity: string, isLasting: bool
   base.hasFaults = true;
   if (isLasting && !isDisproved) base.disproved.push(identity);
   return true;
+}
+
+/** Returns the value. */
+export function noteUpdateRead<Value extends string | undefined>(
+  { base }: { readonly base?: DeployedBase },
+  key: string,
+  value: Value,
+): Value {
+  if (base === undefined || base.isDeploying || value === undefined) return value;
+  base.reads ??= {};
+  base.reads[key] = value;
+  return value;
 }
 
 /** Names what a task lacks, without what an update of the task can change, such as its image tag. */

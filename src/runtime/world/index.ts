@@ -23,6 +23,7 @@ export {
   createDeployedBase,
   type DeployedBase,
   listTaskFaults,
+  noteUpdateRead,
   waiveFault,
 } from './deployed-base.ts';
 export { findAssumedResources } from './existing-stacks.ts';

@@ -1,5 +1,6 @@
 import { asString, formatArn, nextUuid } from '../../../base/common/index.ts';
 import type { ResourceDefinition } from '../definition.ts';
+import { validateUserDataSize } from '../ec2/launch.ts';
 import { validateBlockDevices } from '../ec2/volume.ts';
 import { checkTargetGroupRouted, TARGET_GROUP_NOT_ROUTED } from '../elbv2/forwarding.ts';
 import { withSdkDetails } from '../generic/handler-messages.ts';
@@ -8,7 +9,10 @@ import { validateGroupAction, validateGroupPolicy } from './scaling-rules.ts';
 export const autoscalingDefinitions: readonly ResourceDefinition[] = [
   {
     type: 'AWS::AutoScaling::LaunchConfiguration',
-    requestRules: [(properties) => validateBlockDevices(properties, [])],
+    requestRules: [
+      (properties) => validateBlockDevices(properties, []),
+      (properties) => validateUserDataSize(properties, []),
+    ],
     launchesInstances: true,
   },
   {

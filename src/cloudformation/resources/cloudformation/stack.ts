@@ -63,6 +63,7 @@ function createNestedStackProvider(
     update(request) {
       const stackId = getStackId(request);
       if (stacks.describe(stackId) === undefined) {
+        stacks.noteSkippedUpdate?.(toNestedStackRequest(request.logicalId, request.desired));
         return fallback.update?.(request) ?? failNotFound(stackId);
       }
       return catchUserError(() => {

@@ -15,6 +15,7 @@ import {
   hasContent,
   INVALID_USER_DATA,
   listLaunchSecurityGroups,
+  USER_DATA_TOO_LONG,
   validateUserData,
 } from './launch.ts';
 import { VPC_MISMATCH_HINT } from './networking.ts';
@@ -123,5 +124,5 @@ export const ec2Instance: ResourceDefinition = {
   launchesInstances: true,
   runsUntilDeleted: true,
   outerProvider: (base, { signals }) => withSignalWait(base, signals),
-  failures: [INVALID_USER_DATA, VPC_MISMATCH, PROTECTED, SIGNALS_MISSING],
+  failures: [INVALID_USER_DATA, USER_DATA_TOO_LONG, VPC_MISMATCH, PROTECTED, SIGNALS_MISSING],
 };

@@ -6,6 +6,7 @@ import {
   type JsonValue,
   type Path,
 } from '../../../base/common/index.ts';
+import { type RuleViolation } from '../definition.ts';
 import { readString, rejectIf } from '../generic/rules.ts';
 
 const BASE64 = /^[A-Za-z0-9+/\s]*={0,2}\s*$/;
@@ -16,13 +17,39 @@ export const INVALID_USER_DATA = defineFailure(
   { hint: 'Wrap the user data in Fn::Base64.' },
 );
 
+const USER_DATA_BYTES = 16_384;
+
+export const USER_DATA_TOO_LONG = defineFailure(
+  'user-data-too-long',
+  `User data is limited to ${USER_DATA_BYTES} bytes`,
+  { hint: 'Shorten the script, or let it download the rest from Amazon S3 or with cfn-init.' },
+);
+
 /** Source: EC2 API, RunInstances: UserData. */
-export function validateUserData(launch: JsonValue | undefined, path: Path) {
+export function validateUserData(
+  launch: JsonValue | undefined,
+  path: Path,
+): readonly RuleViolation[] {
+  if (BASE64.test(readString(launch, 'UserData') ?? '')) return validateUserDataSize(launch, path);
   return rejectIf(
-    !BASE64.test(readString(launch, 'UserData') ?? ''),
+    true,
     INVALID_USER_DATA.create(),
     [...path, 'UserData'],
     'Wrap the user data in Fn::Base64.',
+  );
+}
+
+/** The limit applies to the decoded data. Observed in aws-samples/sample-OpenClaw-on-AWS-with-Bedrock#56. */
+export function validateUserDataSize(
+  launch: JsonValue | undefined,
+  path: Path,
+): readonly RuleViolation[] {
+  const { length } = Buffer.from(readString(launch, 'UserData') ?? '', 'base64');
+  return rejectIf(
+    length > USER_DATA_BYTES,
+    USER_DATA_TOO_LONG.create(),
+    [...path, 'UserData'],
+    `The user data has ${length} bytes. Shorten the script, or let it download the rest from Amazon S3 or with cfn-init.`,
   );
 }
 

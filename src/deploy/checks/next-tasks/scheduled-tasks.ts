@@ -1,4 +1,4 @@
-// Checks that the task of each EventBridge rule or schedule can start.
+// Checks that the task of each EventBridge rule, schedule or custom resource can start.
 
 import { diagnosePreconditions, replacePhysicalIds } from '../../../analysis/diagnosis/index.ts';
 import { applyActorGrants } from '../../../aws/actors/index.ts';
@@ -16,6 +16,7 @@ import type { Path, ServiceArn } from '../../../base/common/index.ts';
 import {
   extractName,
   formatArn,
+  getAtPath,
   getMember,
   toArray,
   toEnvironmentKey,
@@ -23,9 +24,9 @@ import {
 import type { PreconditionFailure } from '../../../base/events/index.ts';
 import type { Finding, RawFinding } from '../../../base/findings/index.ts';
 import { toFindingTarget } from '../../../base/findings/index.ts';
-import { listStackTree } from '../../../cloudformation/engine/index.ts';
+import { listStackTree, type StackResource } from '../../../cloudformation/engine/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
-import { createEcsContext, isUndeleted } from '../../../runtime/world/index.ts';
+import { createEcsContext, findStackResource, isUndeleted } from '../../../runtime/world/index.ts';
 import { startStatedTask } from '../../handlers/one-off-tasks.ts';
 import type { StatedRun } from '../../handlers/stated-runs.ts';
 import { listStatedRuns } from '../../handlers/stated-runs.ts';
@@ -83,18 +84,35 @@ function listSchedules(outcome: StackOutcome): readonly Schedule[] {
         listStatedRuns(resource).flatMap((run) => {
           const context = createEcsContext(world, toEnvironmentKey(stack.place));
           const definition = findTaskDefinition(context, String(run.request['taskDefinition']));
-          if (run.caller === 'custom-resource' || definition === undefined || definition.assumed)
-            return [];
+          if (definition === undefined || definition.assumed) return [];
           return {
             stack,
             logicalId: resource.logicalId,
             arn: resource.physicalId as ServiceArn,
-            run,
+            run:
+              run.caller === 'custom-resource'
+                ? { ...run, role: findHandlerRole(world, resource, run) }
+                : run,
             definition,
           };
         }),
       ),
   );
+}
+
+/** A call can name a role that the function assumes for it. */
+function findHandlerRole(
+  world: World,
+  { properties }: StackResource,
+  { path }: StatedRun,
+): string | undefined {
+  if (JSON.stringify(getAtPath(properties, path)).includes('assumedRoleArn')) return undefined;
+  const handler = findStackResource(
+    world,
+    ({ type, model }) =>
+      type === 'AWS::Lambda::Function' && model['Arn'] === properties['ServiceToken'],
+  );
+  return toKnownString(handler?.resource.properties['Role']);
 }
 
 /** Returns a function that lists the findings, once the copy of the world has advanced. */
@@ -105,7 +123,11 @@ function beginSchedule(
 ): () => readonly Finding[] {
   const { stack, logicalId, run } = schedule;
   const context = createEcsContext(forked, toEnvironmentKey(stack.place));
-  const { rejection, failures } = checkRunRequest(context, run.request);
+  // The deployment itself runs the task of a custom resource, and reports how that ends.
+  const isCustom = run.caller === 'custom-resource';
+  const { rejection, failures } = isCustom
+    ? { rejection: undefined, failures: [] }
+    : checkRunRequest(context, run.request);
   const obstacles = [
     ...(isSupplied({ code: 'TASK-NOT-ALLOWED' })
       ? []
@@ -114,7 +136,7 @@ function beginSchedule(
     ...diagnoseFailures(forked, schedule, failures).filter((one) => !isSupplied(one)),
   ];
   const task =
-    rejection || failures.length > 0
+    isCustom || rejection || failures.length > 0
       ? undefined
       : startStatedTask(forked, stack, logicalId, run.request);
   const isDisabled = stack.resources[logicalId]?.properties['State'] === 'DISABLED';
@@ -123,10 +145,10 @@ function beginSchedule(
       ({ isExpected, title, evidence, remedies = [], ...obstacle }) =>
         toStackFinding(stack, {
           ...obstacle,
-          code: 'SCHEDULED-TASK-FAILS',
+          code: isCustom ? 'JOB-FAILED' : 'SCHEDULED-TASK-FAILS',
           severity: isDisabled || isExpected ? 'note' : 'warning',
           logicalId,
-          title: `${logicalId} cannot start its task: ${title}`,
+          title: `${logicalId} ${isCustom ? 'may not be able to' : 'cannot'} start its task: ${title}`,
           evidence: evidence.map((item) => ({ ...item, atMs: null })),
           remedies: remedies.map((remedy) => ({ ...remedy, succeedsIf: 'fewer-findings' })),
         }),
@@ -222,10 +244,7 @@ function findStarterDenials(
   const context = cluster?.startsWith('arn:') ? { 'ecs:cluster': cluster } : {};
   // The CDK lets a rule pass the task role only on Fargate, although the guide asks for it everywhere.
   const onFargate = String(definition.request['requiresCompatibilities']).includes('FARGATE');
-  const passed = [
-    'executionRoleArn',
-    ...(onFargate || caller === 'scheduler' ? ['taskRoleArn'] : []),
-  ]
+  const passed = ['executionRoleArn', ...(onFargate || caller !== 'events' ? ['taskRoleArn'] : [])]
     .flatMap(
       (member) =>
         toKnownString(getMember(request['overrides'], member) ?? definition.request[member]) || [],
@@ -249,7 +268,7 @@ function findStarterDenials(
         ]
       : []),
   ];
-  const principal = `${caller}.amazonaws.com`;
+  const principal = `${caller === 'custom-resource' ? 'lambda' : caller}.amazonaws.com`;
   const names = mapLogicalIds(world, stack);
   const rename = (text: string): string => replacePhysicalIds(names, text);
   const decisions = [

@@ -8,6 +8,7 @@ import { findDataLoss } from './data-loss.ts';
 import { findDrift, isDeleted } from './drift.ts';
 import { findEndpointChanges } from './endpoints.ts';
 import { watchOverlap } from './overlap.ts';
+import { findSmallReplacements } from './scaling-minimum.ts';
 import { watchSpareInstances } from './spare-instances.ts';
 import type { DesiredTemplate, StackTransition } from './transition.ts';
 import { watchStartInputs } from './unapplied-changes.ts';
@@ -83,6 +84,7 @@ export function watchUpdateCost(
             )
           : []),
         ...(isComplete ? findEndpointChanges(transitions, registry) : []),
+        ...(isComplete ? findSmallReplacements(transitions) : []),
         ...(isComplete
           ? findDeletionRisks([...copies.values()], world.record.entries, 'cleanup')
           : []),

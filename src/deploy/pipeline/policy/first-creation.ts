@@ -34,13 +34,15 @@ export function markFirstCreation(
     ['deploy', 'project-deploy'].includes(request.purpose?.kind ?? 'deploy') &&
     request.base === undefined &&
     !request.fromAws;
+  const isReplay = ['control', 'trial'].includes(request?.purpose?.kind ?? '');
   const offer =
     isDeployment || request?.purpose?.kind === 'explain'
       ? ''
       : ' To check an existing stack, add --base with its deployed version.';
   return reports.map((report: StackReport & Partial<Pick<StackOutcome, 'settings'>>) => {
     const { operation } = report.result;
-    if (operation !== null && operation !== 'CREATE') return report;
+    if (operation !== null && operation !== 'CREATE')
+      return isReplay ? { ...report, findings: report.findings.map(markRetired) } : report;
     const first = report.findings.find((one) => isErrorFinding(one) && canWaive(one));
     const findings = report.findings.map((finding): Finding => {
       const fault = findCreationFault(finding);
@@ -62,6 +64,13 @@ export function markFirstCreation(
     });
     return { ...report, findings };
   });
+}
+
+/** An update that is replayed from the history can have succeeded before AWS retired something. */
+function markRetired(finding: Finding): Finding {
+  return findCreationFault(finding) === 'request'
+    ? { ...finding, firstCreationOnly: true }
+    : finding;
 }
 
 /** In a stack that exists on AWS, a fault that was waived is a warning. */

@@ -2,6 +2,7 @@
 
 import { mkdirSync } from 'node:fs';
 import { sep } from 'node:path';
+import { type Acceptance } from '../../../base/common/index.ts';
 import { existsSync, join, readFileSync, relative } from '../../../base/host/index.ts';
 import type { TemporaryPath } from '../../../deploy/documents/temporary-paths.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
@@ -44,6 +45,8 @@ export interface BaseRevision extends LoadedProject {
   readonly head: Project;
   /** The names of the environments that the revision has. */
   readonly environments: readonly string[];
+  /** Lists the entries under `accept` in its own configuration. */
+  listAcceptances(): readonly Acceptance[];
   /** Returns the base of another environment, from the same copy. */
   select(head: LoadedProject, request: CheckRequest): BaseRevision;
   /** Returns the base of the first environment for an edited work tree. A given assembly has none. */
@@ -128,7 +131,10 @@ export function readBaseRevision(
       return pair(next, base, false);
     // If an environment is gone, this one can be its new name.
     if (!environments.includes(environment))
-      return pairAdded(next, environments.length > 0 && removed.length === 0);
+      return pairAdded(
+        next,
+        (environments.length > 0 && removed.length === 0) || isOtherEnvironment(next, base),
+      );
     const isSame = request.environment === environment || base.project.environment === environment;
     return pair(next, isSame ? base : load(environment, base), false);
   };
@@ -137,6 +143,7 @@ export function readBaseRevision(
     root,
     environments,
     pairFirst,
+    listAcceptances: () => base.acceptances,
     select: (next, { environment = '' }) =>
       environments.includes(environment) || next.project.isStage
         ? pair(next, load(environment, base), false)
@@ -164,6 +171,20 @@ export function readBaseRevision(
     sources: { base: base.files, head: head.files, revision },
   };
   return pairFirst(head);
+}
+
+/** Whether the only environment of the base is another one of the work tree, which keeps its values. */
+function isOtherEnvironment(head: LoadedProject, { project: base }: BaseProject): boolean {
+  const { environment, deployments, stacks } = head.project;
+  const isOther = (name: string | undefined): boolean =>
+    name !== environment && deployments.some((one) => one.environment === name);
+  const moved = base.stacks.flatMap(({ parametersFile: file }) =>
+    file && stacks.every((one) => one.parametersFile !== file) ? file : [],
+  );
+  return (
+    isOther(base.environment) ||
+    deployments.some((one) => isOther(one.environment) && moved.includes(one.statedIn.file))
+  );
 }
 
 /** A new environment creates its stacks, except those that it shares with an existing one. */

@@ -51,6 +51,7 @@ export function readGivenBase(
       environments: next.flatMap(({ stage }) => (stage && findAssembly(base, stage) ? stage : [])),
       select,
       install: () => Promise.resolve(NO_INSTALLATION),
+      listAcceptances: () => [],
       listUnreproduced: () => Promise.resolve([...unreproduced]),
     };
   };

@@ -1,12 +1,13 @@
 // A stack that is invalid in the base, or whose update to it failed, is deployed as in an earlier commit.
 
-import { UserError } from '../../../base/common/index.ts';
+import { isGuess, UserError } from '../../../base/common/index.ts';
 import {
   createAncestorWarning,
   createBaseWarning,
   type InvalidBase,
   listFailedUpdates,
 } from '../../../deploy/pipeline/base-failure.ts';
+import { isBaseNote } from '../../../deploy/pipeline/new-findings.ts';
 import type { Outcome } from '../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import {
@@ -49,6 +50,8 @@ export interface GroupChange {
   readonly hasApp: boolean;
   readonly ancestors: Ancestors;
   note(text: string): void;
+  /** Whether the configuration of the base accepts a fault, with which the team has then deployed. */
+  isAccepted(error: FindingResult): boolean;
   open(ancestor: BaseRevision): Promise<GroupBase>;
   /** @param needsValid - Stops at an invalid base, instead of creating its stacks */
   update(deployed: DeployedVersions, needsValid?: boolean): Promise<Attempt>;
@@ -82,9 +85,14 @@ export async function updateDeployed(change: GroupChange): Promise<Outcome> {
     result.diagnosis
       .filter(isNewFault)
       .every((one) => replaced.includes(findOwningStack(one, change.head)));
-  if (reverted.length > 0)
-    return isOldest ? attempt.outcome : updateRevertedBase(attempt, reverted, change);
-  if (!isBlocked) return attempt.outcome;
+  const afterRevert =
+    reverted.length > 0 && !isOldest
+      ? await updateRevertedBase(attempt, reverted, change)
+      : attempt.outcome;
+  if (afterRevert !== attempt.outcome || !isBlocked || (reverted.length > 0 && isOldest))
+    return afterRevert;
+  const afterRollback = await updateRolledBackBase(attempt, change);
+  if (afterRollback !== attempt.outcome || reverted.length > 0) return afterRollback;
   if (!ancestors.isCut()) return (await createRepairedStacks(attempt, change)) ?? attempt.outcome;
   const assumption = `The base ${target} is deployed. This shallow clone cannot show whether the change reverts an update that failed`;
   change.note(
@@ -204,27 +212,51 @@ async function updateValidAncestor(
   return undefined;
 }
 
+/**
+ * A change can repair a failed update without reverting it. A check that is rightly blocked usually
+ * replays only the last update.
+ */
+async function updateRolledBackBase(attempt: Attempt, change: GroupChange): Promise<Outcome> {
+  const { outcome } = attempt;
+  // Any other fault is the same from each version.
+  const blocked = [
+    ...listNames(listFailedUpdates(outcome.result)),
+    ...outcome.result.diagnosis
+      .filter((one) => isNewFault(one) && isUpdateCost(one))
+      .map((one) => findOwningStack(one, change.head)),
+  ];
+  const commits = blocked.length > 0 ? change.ancestors.list(change.hasApp) : [];
+  const replay = (some: readonly string[]): ReturnType<typeof replayCommits> =>
+    replayCommits(some, change, (error) => isCertain(error) && !change.isAccepted(error));
+  // A fault that the base was deployed with can be older than its last update.
+  const hasOldFault = outcome.result.diagnosis.some(isBaseNote);
+  const last = hasOldFault || commits.length === 1 ? undefined : await replay(commits.slice(0, 1));
+  if (last === 'interrupted') return { ...outcome, interrupted: true };
+  if (last?.failed.length === 0) return outcome;
+  const replayed = await replay(commits);
+  if (replayed === 'interrupted') return { ...outcome, interrupted: true };
+  const failed = replayed?.failed.filter((one) => change.head.some((stack) => isAbout(one, stack)));
+  return replayed && failed?.[0] ? updateBefore(attempt, { ...replayed, failed }, change) : outcome;
+}
+
+/** AWS may still have offered what it has retired since, and a guess can be wrong. */
+function isCertain({ firstCreationOnly, restsOn = [] }: FindingResult): boolean {
+  return !firstCreationOnly && !restsOn.some(isGuess);
+}
+
 /** Takes a stack from before its failed update only if the change can be deployed from there. */
 async function updateRevertedBase(
-  { outcome, base, warnings: others }: Attempt,
+  attempt: Attempt,
   commits: readonly string[],
   change: GroupChange,
 ): Promise<Outcome> {
-  const { head, target } = change;
+  const { outcome } = attempt;
   const replayed = await replayCommits(commits, change);
   if (replayed === 'interrupted') return { ...outcome, interrupted: true };
   if (replayed === undefined) return outcome;
-  let failed = replayed.failed.filter((one) => head.some((stack) => isAbout(one, stack)));
+  let failed = replayed.failed.filter((one) => change.head.some((stack) => isAbout(one, stack)));
   while (failed.length > 0) {
-    const names = listNames(failed);
-    const warnings = [
-      ...others.filter(({ stackName }) => !names.includes(stackName)),
-      ...failed.flatMap(({ stackNames, commit }) =>
-        stackNames.map((name) => createAncestorWarning(name, failed, target, commit)),
-      ),
-    ];
-    const mixed = mixBases(base, replayed.deployed, names, head);
-    const { outcome: next } = await change.update({ base: mixed, warnings });
+    const next = await updateBefore(attempt, { ...replayed, failed }, change);
     const remaining = listNames(listFailedUpdates(next.result));
     const repaired = failed.filter(({ stackNames }) =>
       stackNames.every((name) => !remaining.includes(name)),
@@ -235,10 +267,27 @@ async function updateRevertedBase(
   return outcome;
 }
 
+/** Updates each failed stack from the version to which it rolled back. */
+async function updateBefore(
+  { base, warnings: others }: Attempt,
+  { deployed, failed }: Replay,
+  { head, target, update }: GroupChange,
+): Promise<Outcome> {
+  const names = listNames(failed);
+  const warnings = [
+    ...others.filter(({ stackName }) => !names.includes(stackName)),
+    ...failed.flatMap(({ stackNames, commit }) =>
+      stackNames.map((name) => createAncestorWarning(name, failed, target, commit)),
+    ),
+  ];
+  return (await update({ base: mixBases(base, deployed, names, head), warnings })).outcome;
+}
+
 /** Updates the earliest commit to each later one, and then to the base. A failed stack rolls back. */
 async function replayCommits(
   commits: readonly string[],
   change: GroupChange,
+  counts: (error: FindingResult) => boolean = () => true,
 ): Promise<Replay | 'interrupted' | undefined> {
   let state: Replay | undefined;
   for (const [at, commit] of [...commits.entries()].reverse()) {
@@ -251,7 +300,7 @@ async function replayCommits(
     // A failure that the earlier version has too does not stop a check.
     const blocked = outcomes
       .flatMap(({ result }) => listFailedUpdates(result))
-      .filter(({ result }) => result.diagnosis.some(isNewError));
+      .filter(({ result }) => result.diagnosis.some((one) => isNewError(one) && counts(one)));
     const before = state?.failed ?? [];
     const failed = [...next.unreadable, ...blocked].flatMap(({ stackNames, result }) =>
       stackNames.map((stackName) => ({

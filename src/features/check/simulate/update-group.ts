@@ -9,7 +9,7 @@ import type { getObservedCalls, Purpose } from '../../../deploy/requests/purpose
 import { isSameStack } from '../../../deploy/targets/base-targets.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
-import { markUnchecked } from '../../../output/result/index.ts';
+import { findOwningStack, markUnchecked } from '../../../output/result/index.ts';
 import {
   type Deploy,
   deployOnce,
@@ -147,6 +147,13 @@ function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<Outc
     hasApp: group.app !== undefined,
     ancestors: change.earlier,
     note: (text) => options.note?.(text),
+    isAccepted: (error) =>
+      change.base
+        .listAcceptances()
+        .some(
+          ({ finding, subject }) =>
+            finding === error.code && subject.split('/')[0] === findOwningStack(error, head),
+        ),
     async open(ancestor) {
       const opened = await openBaseStacks(ancestor, [group], change.request, inputs.scenario);
       return narrowBase(opened.groups.get(group) ?? NO_BASE, group, head);

@@ -18,10 +18,7 @@ export function resolveSsmParameter(
   sources: ParameterContext,
 ): string {
   const { template, inputs, lookups } = sources;
-  const stored = name === '' ? undefined : lookups.ssmParameter(name);
-  const late = inputs.lateValues?.[`parameter ${declaration.name}`];
-  // The placeholder of a base stays for as long as the value for which it stands.
-  const found = typeof stored === 'object' && stored.value === late ? 'assumed' : stored;
+  const found = name === '' ? undefined : lookups.ssmParameter(name);
   const displayName = declaration.noEcho ? MASK : name;
   if (found === 'assumed' && !inputs.invent) return assumeSsmValue(name, declaration, sources);
   // A placeholder stands in for the value, but the parameter must still exist.
@@ -61,7 +58,7 @@ export function resolveSsmParameter(
     const hint = 'Use a dynamic reference instead: {{resolve:ssm-secure:name:version}}.';
     throw toTemplateError(template, message, declaration.at, hint);
   }
-  if ((found.type === 'StringList') !== declaration.kind.list) {
+  if (found.type !== 'Any' && (found.type === 'StringList') !== declaration.kind.list) {
     const message = `Types for SSM parameters [${displayName}] defined in CFN template and SSM are incompatible`;
     const hint = `The SSM parameter is a ${found.type}, but the template expects ${declaration.type}. Change one of the types.`;
     throw toTemplateError(template, message, declaration.at, hint);

@@ -3,7 +3,8 @@
 /** The exports of the CDK, and those that differ only in a last word. The groups identify the resource. */
 const ARN_EXPORT = /^(.*ExportsOutput)FnGetAtt(.+)Arn[\dA-F]{8}$|^(.+?)[-_:]?(?:Arn|ARN|arn)$/;
 const NAME_EXPORT = /^(.*ExportsOutput)Ref(.+)[\dA-F]{8}$|^(.+?)[-_:]?(?:Name|NAME|name)$/;
-const RESOURCE_NAME = /(?<=^arn:.*:(?:(?:repository|cluster|role|table)\/|log-group:))[\w./-]+/;
+const RESOURCE_NAME =
+  /(?<=^arn:.*:(?:(?:repository|cluster|role|table)\/|log-group:|function:|s3:::))[\w./-]+/;
 
 /** Returns the value, changed to fit the placeholder that its counterpart already has. */
 export function agreeWithCounterpart(

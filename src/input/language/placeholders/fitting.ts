@@ -1,6 +1,7 @@
 import {
   filterObjects,
   getAtPath,
+  getOwnMember,
   isObject,
   type JsonObject,
   type JsonValue,
@@ -52,6 +53,7 @@ export function findFittingValues(
     required: [
       ...independent.flatMap((use) => listCounterparts(use, template)),
       ...uses.flatMap((use) => [...listImageParts(use, name), ...listTaskSizes(use, template)]),
+      ...uses.flatMap((use) => listReadableSecrets(use, name, seed, { template, inputs })),
       ...arnKinds.map((kind) => createFakeArn([kind], seed, inputs)),
       ...uses.flatMap((use) => listPropertyValues(use, seed, { template, inputs, lookups })),
       ...(isPartOfNumber || uses.some((use) => isRevision(use, name)) ? ['1'] : []),
@@ -145,7 +147,50 @@ function findArnKind(use: PropertyUse, name: string): string | undefined {
   if (/kms|key/i.test(name) && actions.includes('"kms:')) return undefined;
   if (isParameter && (!isSecret || /ssm|param/i.test(name))) return 'ssm-parameter';
   if (isSecret) return 'secret';
-  return /^\[?("ecr:[\w*]+",?)+\]?$/.test(actions) && !use.joined ? 'repository' : undefined;
+  const [service = '', other] = new Set(actions.match(/(?<=")[\w-]+(?=:)/g));
+  // The ARN of a log group covers its streams, unless the policy adds them.
+  if (service === 'logs' && !other) return use.joined ? 'loggroup' : 'log-streams';
+  return other || use.joined || !Object.hasOwn(ARN_KINDS, service) ? undefined : ARN_KINDS[service];
+}
+
+/** What the ARN of a statement names, if all of its actions belong to one service. */
+const ARN_KINDS: { readonly [service: string]: string } = {
+  dynamodb: 'table',
+  ecr: 'repository',
+  s3: 'bucket',
+  sns: 'topic',
+  sqs: 'queue',
+};
+
+/** Returns an ARN for each pattern under which a policy of the template lets secrets or parameters be read. */
+function listReadableSecrets(
+  use: PropertyUse,
+  name: string,
+  seed: string,
+  { template: { body }, inputs }: Pick<FittingContext, 'template' | 'inputs'>,
+): readonly string[] {
+  const key = use.property.findLast((step) => typeof step === 'string');
+  if (!/^(ValueFrom|CredentialsParameter)$/.test(`${key}`) || !startsWithPlaceholder(use, name))
+    return [];
+  const isSecret = use.joined !== undefined || key !== 'ValueFrom' || !/ssm|param/i.test(name);
+  const text = JSON.stringify(body['Resources'] ?? '');
+  const readVariable = (reference: string, variable: string): string =>
+    String(
+      variable === 'AWS::StackName'
+        ? inputs.stackName
+        : (getOwnMember(inputs.parameters, variable) ??
+            getAtPath(body, ['Parameters', variable, 'Default']) ??
+            reference),
+    );
+  return [...text.matchAll(isSecret ? /:secret:([^"]*\*)"/g : /:parameter\/([^"]*\*)"/g)]
+    .map(([, pattern = '']) => pattern.replace(/\$\{([\w:]+)\}/g, readVariable))
+    .filter((pattern) => /^[\w/+=.@-]+\*$/.test(pattern))
+    .map((pattern) =>
+      createFakeArn([isSecret ? 'secret' : 'ssm-parameter'], seed, inputs).replace(
+        /(?<=:secret:|:parameter\/)/,
+        pattern.slice(0, -1),
+      ),
+    );
 }
 
 function startsWithPlaceholder({ joined }: PropertyUse, name: string): boolean {

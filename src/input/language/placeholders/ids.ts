@@ -35,6 +35,7 @@ const MAX_SLUG_LENGTH = 32;
 
 /** ARN formats by property or parameter name. The first match wins. */
 const ARN_FORMATS: readonly (readonly [RegExp, (parts: ArnParts) => string])[] = [
+  [/^log-streams$/, ({ regionAccount, name }) => `logs:${regionAccount}:log-group:${name}:*`],
   [/^ssm-parameter$/, ({ regionAccount, name }) => `ssm:${regionAccount}:parameter/${name}`],
   [
     /^RegistryArn$|(cloud_?-?map|discovery)[_-]?service/i,

@@ -297,6 +297,7 @@ async function createUndo(
   const path = cause[0]?.path ?? '';
   const origin = search.edits.find((edit) => edit.path === path && edit.origin)?.origin;
   if (!undo || !restoresWholeValues(cause, search.base.read(origin ?? path))) return undefined;
+  if ((await search.trials.run(cause))?.restoresFault) return undefined;
   const rival = all.find(
     ({ isKept, completion, edits }) =>
       (isKept || completion) && edits.some((edit) => cause.includes(edit)),

@@ -28,6 +28,8 @@ export interface Trial {
   readonly solved: readonly FindingResult[];
   /** The errors and warnings that only the trial has. */
   readonly added: readonly FindingResult[];
+  /** Set if it has a fault of the base that the change has repaired. */
+  readonly restoresFault?: boolean;
 }
 
 export interface Trials {
@@ -129,8 +131,14 @@ function compareResults(original: ResultDocument, result: ResultDocument, first:
   const solved = subtract(before, after).filter(
     ({ finding }) => !kept.includes(identify(finding, original)),
   );
+  const listOld = (run: ResultDocument): readonly string[] =>
+    run.diagnosis
+      .filter((one) => one.introduced === false && one.severity !== 'note')
+      .map((one) => identify(one, run));
+  const remaining = original.diagnosis.map((one) => identify(one, original));
   return {
     result,
+    restoresFault: listOld(result).some((one) => !remaining.includes(one)),
     solved: [...new Set(solved.map(({ finding }) => finding))],
     added: [...new Set(added.map(({ finding }) => finding))],
   };
