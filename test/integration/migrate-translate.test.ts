@@ -77,9 +77,9 @@ describe('migrate translate', () => {
 
     const counts = [false, true].map((value) => {
       const line = `deploy template.yml --runtime simulation --invent --capabilities CAPABILITY_IAM --output json --parameter-overrides StartTasks=${value}`;
-      assert.equal(overcast(line.split(' '), path('out')).code, 0);
-      // The result has the service as it completed, which is before the scalable target changes it.
-      return overcast(['tasks', 'template'], path('out')).stdout.split('RUNNING').length - 1;
+      const { code, stdout } = overcast(line.split(' '), path('out'));
+      assert.equal(code, 0);
+      return JSON.parse(stdout).stacks[0].services[0].desiredCount;
     });
     assert.deepEqual(counts, [0, 2]);
     assert.match(read('out/template.yml'), /DesiredCount:[^0]*AWS::NoValue/);

@@ -113,6 +113,7 @@ export {
 export * from './runbook/steps.ts';
 export { STOP_TASKS_HINT } from './runbook/stop-tasks.ts';
 export * from './terraform/private-values.ts';
+export { parseSecret } from './translate/build-model.ts';
 export { useBuiltImage } from './translate/built-image.ts';
 export {
   findCloudFormationBlockers,

@@ -45,7 +45,11 @@ export function buildServiceResults({
       findFailedPhysicalId(record, stack.stackId, logicalId) ?? resource.physicalId;
     if (physicalId === null) return [];
     const now = currentServices.find(({ serviceArn }) => serviceArn === physicalId);
-    const view = finalViews.get(physicalId) ?? now;
+    const ended = finalViews.get(physicalId);
+    // A scalable target can change the count after the handler of the service has ended.
+    const isScaled =
+      /^(CREATE|UPDATE)_COMPLETE$/.test(stack.status) && now?.desiredCount !== ended?.desiredCount;
+    const view = (isScaled && ended?.desiredCount === 0 ? now : undefined) ?? ended ?? now;
     if (view === undefined) return [];
     const constructPath = stack.model.resources[logicalId]?.constructPath;
     return { ...toServiceResult(logicalId, view, record), ...(constructPath && { constructPath }) };

@@ -1,21 +1,13 @@
-import { getAtPath, maskOutput } from '../../../base/common/index.ts';
+import { maskOutput } from '../../../base/common/index.ts';
 import type { FindingResult } from '../../../output/result/index.ts';
-import {
-  type CommonOptions,
-  createWorkspace,
-  runDeploy,
-  type StackTarget,
-} from '../../internal/index.ts';
+import { createWorkspace, runDeploy } from '../../internal/index.ts';
 import { type Blocker, type ProofStep, START_PARAMETER, type TranslatedService } from '../index.ts';
-
-type ProofOptions = Pick<CommonOptions, 'region' | 'account' | 'scenario'>;
-
-const SIMULATION = {
-  capabilities: ['CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO_EXPAND'],
-  runtime: 'simulation',
-  invent: true,
-  predict: false,
-} as const;
+import {
+  type ProofOptions,
+  type ProofSource,
+  placeBesideSource,
+  SIMULATION,
+} from './translate-beside.ts';
 
 const MISSING_ROUTE: Blocker = {
   key: 'subnets',
@@ -24,21 +16,39 @@ const MISSING_ROUTE: Blocker = {
   hint: 'Add a NAT gateway or VPC endpoints to the source, or decide on public subnets with "subnets" and "assign_public_ip: true". If another stack has the route, set "subnets" to the IDs of the current ones.',
 };
 
+const MISSING_GATEWAY: Blocker = {
+  key: 'alb_subnets',
+  message:
+    'The load balancer needs public subnets, but the VPC of the source has no internet gateway.',
+  hint: 'Add an internet gateway and two public subnets to the source. If another stack has them, set "alb_subnets" to their IDs.',
+};
+
+const MISSING_KEY: Blocker = {
+  key: 'secrets_kms_keys',
+  message: 'The new execution role cannot read a secret of the source.',
+  hint: 'If the secret has a customer managed key, list its ARN in "secrets_kms_keys". A policy of the secret or of its key must also allow the role.',
+};
+
 /** Creates the stack in memory with zero tasks, and then updates it to the minimum size. */
 export async function proveTemplate(
   model: TranslatedService,
   template: { readonly file: string; format(model: TranslatedService): string },
   given: ProofOptions,
-  source: StackTarget | undefined,
+  source: ProofSource,
 ): Promise<{
   readonly proof: readonly ProofStep[];
-  readonly remarks: readonly string[];
+  /** Why the routes were not checked. */
+  readonly unchecked: string | undefined;
   readonly unrouted: readonly Blocker[];
 }> {
   const workspace = createWorkspace();
   const options = { ...findEnvironment(model), ...given };
-  const { values, place, remarks } = await deployNetwork(workspace, model, source, options);
-  const templateBody = template.format(values ? withVpcParameter(model) : model);
+  const {
+    model: placed,
+    place,
+    unchecked,
+  } = await placeBesideSource(workspace, model, source, options);
+  const templateBody = template.format(placed);
   const steps: ProofStep[] = [];
   let earlier: readonly FindingResult[] = [];
   for (const desiredTasks of [0, model.scaling.minSize]) {
@@ -49,7 +59,7 @@ export async function proveTemplate(
       target: template.file,
       templateBody,
       stackName: 'translation',
-      parameterOverrides: { ...values, [START_PARAMETER]: String(desiredTasks > 0) },
+      parameterOverrides: { [START_PARAMETER]: String(desiredTasks > 0) },
     });
     const found = result.diagnosis.filter(({ severity }) => severity !== 'note');
     const findings = found
@@ -61,67 +71,23 @@ export async function proveTemplate(
     if (result.verdict !== 'stable') break;
   }
   const lacksRoute =
-    values &&
+    unchecked === undefined &&
     earlier.some(({ code, severity }) => code === 'TASK-CANNOT-REACH' && severity === 'error');
-  return { proof: steps, remarks, unrouted: lacksRoute ? [MISSING_ROUTE] : [] };
-}
-
-const VPC = { name: 'VpcId', kind: 'vpc', description: 'The VPC of the connector' } as const;
-
-/** A decided `vpc_id` is the deployed ID of the connector's VPC, which has another in the simulation. */
-function withVpcParameter(model: TranslatedService): TranslatedService {
-  const { network, inputs } = model;
-  if (typeof network.vpc !== 'string') return model;
-  return { ...model, network: { ...network, vpc: VPC }, inputs: [...inputs, VPC] };
-}
-
-interface SourceNetwork {
-  /** The parameters that place the tasks in it. */
-  readonly values?: Record<string, string>;
-  readonly place?: ProofOptions;
-  readonly remarks: readonly string[];
-}
-
-/** Deploys the source stack if it has the subnets of the tasks. */
-async function deployNetwork(
-  workspace: ReturnType<typeof createWorkspace>,
-  { inputs, network: { subnets } }: TranslatedService,
-  source: StackTarget | undefined,
-  options: ProofOptions,
-): Promise<SourceNetwork> {
-  if (source === undefined || !('name' in subnets)) return { remarks: [] };
-  const { template, stackName, parameters } = source;
-  const path = ['Resources', subnets.origins?.[0] ?? '', 'Properties', 'VpcId', 'Ref'];
-  const vpcId = getAtPath(template.body, path);
-  const assume = (reason: string): SourceNetwork => ({
-    remarks: [`The routes of the connector's subnets were not checked, because ${reason}.`],
-  });
-  if (typeof vpcId !== 'string') return assume('they are outside the source template');
-  const place = {
-    region: options.region ?? source.place.region,
-    account: options.account ?? source.place.accountId,
+  const failed = earlier.filter(({ severity }) => severity === 'error');
+  const lacksGateway =
+    placed.loadBalancer.subnets === placed.network.subnets &&
+    failed.some(({ logicalId }) => logicalId === 'LoadBalancer');
+  const lacksKey =
+    placed.container.secrets.length > 0 && failed.some(({ code }) => code === 'TASK-NOT-ALLOWED');
+  return {
+    proof: steps,
+    unchecked,
+    unrouted: [
+      lacksRoute && MISSING_ROUTE,
+      lacksGateway && MISSING_GATEWAY,
+      lacksKey && MISSING_KEY,
+    ].flatMap((one) => one || []),
   };
-  const { result } = await runDeploy(workspace, {
-    ...options,
-    ...place,
-    ...SIMULATION,
-    target: template.file,
-    stackName,
-    parameterOverrides: parameters,
-  });
-  if (result.verdict !== 'stable') return assume('the source stack does not deploy alone');
-  const { resources = [] } = result.stacks[0] ?? {};
-  const entries = [{ ...VPC, origins: [vpcId] }, ...inputs]
-    .filter(({ kind }) => ['vpc', 'subnets', 'security-group'].includes(kind))
-    .flatMap(({ name, origins = [] }) => {
-      const ids = origins.map((id) => resources.find((one) => one.logicalId === id)?.physicalId);
-      return ids.length > 0 && ids.every(Boolean) ? [[name, ids.join()]] : [];
-    });
-  const values = Object.fromEntries(entries);
-  const isPlaced = VPC.name in values && subnets.name in values;
-  return isPlaced
-    ? { values, place, remarks: [] }
-    : assume('the source has only a part of the VPC');
 }
 
 function countSimilar(findings: readonly FindingResult[], finding: FindingResult): number {

@@ -68,7 +68,7 @@ export async function translate(
     text: formatCloudFormation(model, carried),
   };
   let proof: readonly ProofStep[] = [];
-  let remarks: readonly string[] = [];
+  let unchecked: string | undefined;
   let unrouted: readonly Blocker[] = [];
   if (model && template) {
     const { proveTemplate } = await import('./translate-proof.ts');
@@ -77,16 +77,20 @@ export async function translate(
       ...(account && { account }),
       ...(scenario && { scenario }),
     };
-    ({ proof, remarks, unrouted } = await proveTemplate(
+    ({ proof, unchecked, unrouted } = await proveTemplate(
       model,
       {
         file: template.file,
         format: (placed) => formatCloudFormation(placed, { ...carried, waitsForTasks: true }),
       },
       options,
-      source.target,
+      { source, path: request.target, hasOtherSubnets: decisions.subnets !== undefined },
     ));
   }
+  const exception = scenario ? ' Only what the scenario describes was checked.' : '';
+  const remarks = unchecked
+    ? [`The routes of the tasks were not checked, because ${unchecked}.${exception}`]
+    : [];
   const cutover = model && proof.at(-1)?.verdict === 'stable' ? describeCutover(source, model) : [];
   const blockers = [...translation.blockers, ...unrouted];
   const files = [
@@ -123,13 +127,13 @@ export async function translate(
       : []),
     ...(verdict ? ['', `${verdict.toUpperCase()}: ${model?.name} on ECS, in simulation`] : []),
     ...describeProof(proof).map(indent),
-    ...remarks,
     ...(verdict && verdict !== 'stable' && unrouted.length === 0
       ? [
           `For details, deploy ${template?.file} with --invent --parameter-overrides StartTasks=true.`,
         ]
       : []),
     ...(verdict ? [UNVERIFIED] : []),
+    ...remarks,
   ];
   const details = {
     service: translation.serviceName,
@@ -142,6 +146,7 @@ export async function translate(
     notes,
     verdict,
     proof,
+    routes: verdict && { checked: unchecked === undefined, reason: unchecked },
   };
   return {
     blockers: [...blockers, ...missingDecisions, ...edited],

@@ -121,6 +121,8 @@ export interface RebuildFacts {
     readonly trustPolicy: JsonObject;
     /** The ARN of its permissions boundary. */
     readonly boundary?: string;
+    /** Absent from an inventory of 0.9.0 or earlier. Before 0.9.0, the boundary was not read. */
+    readonly hasNoBoundary?: true;
     /** The inline and attached policy documents. */
     readonly policies: readonly JsonObject[];
   };

@@ -32,6 +32,7 @@ export function toSource(
           ? { PermissionsBoundary: { PermissionsBoundaryArn: role.boundary } }
           : {},
       }),
+    ...(role && !source.Role && !role.boundary && !role.hasNoBoundary && { mayLackBoundary: true }),
     known: getServiceAnswers(service),
     blockers: [...source.blockers, ...gaps.map(toGapBlocker)],
   };

@@ -10,15 +10,27 @@ export function describeCutover(source: Source, model: TranslatedService): reado
   const work = model.container.workSwitch
     ? ['Turn RunBackgroundWork off before you turn the work on in App Runner.']
     : [];
+  const trust = model.taskRole
+    ? [
+        'Add ecs-tasks.amazonaws.com to the trust policy of the instance role. Keep its other principals.',
+      ]
+    : [];
+  const handOver = model.container.workSwitch
+    ? [
+        'Turn the background work off in App Runner, and wait until it has stopped. Then update the stack with RunBackgroundWork=true.',
+      ]
+    : [];
   return [
     ['The old stack', [...describeOldStack(source, model)]],
     [
       'Cutover',
       [
+        ...trust,
         'Create the stack. Its load balancer, public IPv4 addresses, logs and tasks cost money, even without requests.',
         `Update it with ${START_PARAMETER}=true. Auto scaling starts the tasks, and CloudFormation does not wait for them. Continue once the target group has ${model.scaling.minSize} healthy.`,
         'Set Rollback to true in DeploymentCircuitBreaker. ECS now has a working version to return to.',
         `Point ${hosts} to the output LoadBalancerDnsName, and change every user of the default URL.`,
+        ...handOver,
         'Delete the App Runner service only when it gets no more requests. That ends the way back.',
       ],
     ],
@@ -48,8 +60,16 @@ function* describeOldStack(
   const borrowed = stack.resources.filter((id) =>
     inputs.some(({ origins }) => origins?.includes(id)),
   );
+  const { construct } = stack;
+  const owned = borrowed.flatMap((id) => construct?.parts.get(id) ?? []);
   if (borrowed.length > 0)
-    yield `ECS uses ${borrowed.join(', ')} of the old stack. Deleting that stack breaks the service, because it also deletes their policies and routes. Remove only the App Runner resources from it.`;
+    yield `ECS uses ${borrowed.join(', ')} of the old stack. Deleting that stack breaks the service, because it also deletes their policies and routes. Remove only the resource ${stack.service} from it, and what refers to that.`;
+  if (owned.length > 0)
+    yield `Do not remove the construct ${construct?.path}: it owns ${owned.join(', ')}, which ECS uses. First create those outside the construct, with the same grants, and update the new stack with their values.`;
+  if (stack.watchers.length > 0)
+    yield `These are tied to App Runner, and will not cover the ECS service: ${stack.watchers.join(', ')}. An alarm then gets no data. Replace them before the cutover.`;
+  if (stack.limitedGroups.length > 0)
+    yield `${stack.limitedGroups.join(', ')} limits the outbound traffic of the service, but TaskSecurityGroup allows all of it. To keep the limit, give TaskSecurityGroup those egress rules, and allow port 443 for images, logs and secrets.`;
   if (stack.urlUsers.length > 0)
     yield `These keep the default URL until you change them: ${stack.urlUsers.join(', ')}.`;
   const unknown = [

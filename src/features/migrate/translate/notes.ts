@@ -23,6 +23,8 @@ export function* listNotes(source: Source, answers: Decisions): Generator<string
   yield* describeNetwork(source, answers);
   yield* describeRuntime(source, answers);
   yield* describeLostTags(source);
+  if (source.mayLackBoundary)
+    yield 'This inventory does not say whether the instance role has a permissions boundary, so the new execution role gets none. If it has one, take the inventory again.';
 }
 
 function* describeTraffic(

@@ -8,10 +8,18 @@ import {
 } from '../../../input/language/index.ts';
 
 export interface SourceStack {
+  /** The logical ID of the service. */
+  readonly service: string;
   /** The logical IDs of all resources. */
   readonly resources: readonly string[];
   /** The resources and outputs that have the default URL. */
   readonly urlUsers: readonly string[];
+  /** The other resources that refer to the service, or watch the metrics or events of App Runner. */
+  readonly watchers: readonly string[];
+  /** The security groups of the connector that limit outbound traffic. */
+  readonly limitedGroups: readonly string[];
+  /** The CDK construct of the service, and the paths of its other resources by logical ID. */
+  readonly construct?: { readonly path: string; readonly parts: ReadonlyMap<string, string> };
   /** The ARN of the permissions boundary of the service's roles. */
   readonly boundary: string | undefined;
   readonly tags: readonly { readonly Key: string; readonly Value: string }[];
@@ -19,6 +27,9 @@ export interface SourceStack {
   readonly unknownTags: readonly string[];
   readonly hasUnknownBoundary: boolean;
 }
+
+/** The translation has a successor for these. */
+const MOVED_TYPES = ['AWS::WAFv2::WebACLAssociation', 'Custom::CustomDomainFunction'];
 
 export function readSourceStack(
   { model, template }: CompiledTemplate,
@@ -46,7 +57,24 @@ export function readSourceStack(
     const isKnown = own && !JSON.stringify(own).includes('AWS::');
     return isKnown && isLiteral(Key) && isLiteral(Value) ? { Key, Value } : [];
   });
+  const isWatcher = ({ type, properties }: ResourceModel): boolean =>
+    !MOVED_TYPES.includes(type) &&
+    !hasUrl(properties) &&
+    (listReferences(properties).some(({ logicalId }) => logicalId === service.logicalId) ||
+      /AWS\/AppRunner|"aws\.apprunner"|\/aws\/apprunner\//.test(JSON.stringify(properties)));
+  const path = /^(.*)\/Resource$/.exec(service.constructPath ?? '')?.[1];
+  const parts = resources.flatMap(({ logicalId, constructPath }) =>
+    constructPath?.startsWith(`${path}/`) && logicalId !== service.logicalId
+      ? [[logicalId, constructPath.replace(/\/Resource$/, '')] as const]
+      : [],
+  );
   return {
+    service: service.logicalId,
+    watchers: resources
+      .filter((one) => one !== service && !one.type.startsWith('AWS::IAM::') && isWatcher(one))
+      .map((one) => `${one.logicalId} (${one.type})`),
+    limitedGroups: listLimitedGroups(model.resources, service),
+    ...(path !== undefined && { construct: { path, parts: new Map(parts) } }),
     resources: resources.map(({ logicalId }) => logicalId),
     urlUsers: [
       ...resources
@@ -63,6 +91,30 @@ export function readSourceStack(
       .filter(({ Key }) => !tags.some((one) => one.Key === Key))
       .map(({ Key }) => (isLiteral(Key) ? `tag ${Key}` : 'a tag')),
   };
+}
+
+function listLimitedGroups(
+  resources: CompiledTemplate['model']['resources'],
+  service: ResourceModel,
+): readonly string[] {
+  const listIds = (value: JsonValue | undefined) =>
+    findLateReferences(value ?? null).map(({ logicalId }) => logicalId);
+  return listIds(service.properties['NetworkConfiguration'])
+    .flatMap((id) => listIds(resources[id]?.properties['SecurityGroups']))
+    .filter((id) => {
+      const separate = Object.values(resources).filter(
+        ({ type, properties }) =>
+          type === 'AWS::EC2::SecurityGroupEgress' && listIds(properties['GroupId']).includes(id),
+      );
+      const rules = [
+        ...filterObjects(resources[id]?.properties['SecurityGroupEgress']),
+        ...separate.map(({ properties }) => properties),
+      ];
+      const isOpen = rules.some(
+        ({ IpProtocol, CidrIp }) => `${IpProtocol}` === '-1' && CidrIp === '0.0.0.0/0',
+      );
+      return rules.length > 0 && !isOpen;
+    });
 }
 
 function isLiteral(value: JsonValue | undefined): value is string {

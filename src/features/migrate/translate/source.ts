@@ -86,6 +86,8 @@ export interface Source {
   readonly Tags?: readonly { readonly Key: string; readonly Value?: string }[];
   /** The access role or the instance role. */
   readonly Role?: { readonly PermissionsBoundary?: { readonly PermissionsBoundaryArn?: string } };
+  /** Set for an inventory that does not say whether the role has a permissions boundary. */
+  readonly mayLackBoundary?: boolean;
   /** The connector's security group that belongs to this service alone. Tasks always join it. */
   readonly serviceSecurityGroup?: string;
   /** The decisions that an inventory answers. */

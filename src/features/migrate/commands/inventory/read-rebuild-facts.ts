@@ -65,7 +65,12 @@ async function readRole({ reader, gaps }: InventoryContext, arn: string) {
     policies.push(parse(await readManagedPolicy(reader, PolicyArn)));
   const boundary = Role?.PermissionsBoundary?.PermissionsBoundaryArn;
   const trustPolicy = parse(Role?.AssumeRolePolicyDocument);
-  return { arn, trustPolicy, policies, ...(boundary && { boundary }) };
+  return {
+    arn,
+    trustPolicy,
+    policies,
+    ...(boundary ? { boundary } : { hasNoBoundary: true as const }),
+  };
 }
 
 /** Returns undefined if a key is named by an alias or cannot be looked up, which needs a decision. */
