@@ -31,6 +31,8 @@ CORS = {"Access-Control-Allow-Origin": "*", "Access-Control-Allow-Headers": "*, 
 # Pairs of a public origin and a local one. Empty until the pools have been applied.
 settings = {}
 lock = asyncio.Lock()
+# The challenge and the names of the user, by session.
+sessions = {}
 
 
 def replace_origin(url, pairs):
@@ -55,7 +57,7 @@ def apply_settings(body):
 
 
 def is_elsewhere(action, data):
-    if action in ["CreateUserPool", "ListUserPools"]:
+    if action == "CreateUserPool":
         return True
     own = {*settings["ids"], *(one for pool in pools.list_pools().values() for one in [*pool["_clients"], *pool["_retired"]])}
     tokens = [data.get(name) for name in ["AccessToken", "RefreshToken", "Token"]]
@@ -77,7 +79,32 @@ async def call_api(headers, body):
     pools.select_pool(str(data.get("UserPoolId") or pool_id or ""))
     if action == "SignUp" and pool and pool["AdminCreateUserConfig"].get("AllowAdminCreateUserOnly"):
         return error_response_json("NotAuthorizedException", "SignUp is not permitted for this user pool", 400)
-    return await cognito.handle_request("POST", "/", headers, body, {})
+    if action.endswith("RespondToAuthChallenge") and not is_challenged(data):
+        return error_response_json("NotAuthorizedException", "Invalid session for the user.", 400)
+    response = await cognito.handle_request("POST", "/", headers, body, {})
+    if response[0] == 200:
+        record_session(data, json.loads(response[2] or "{}"))
+    return response
+
+
+def is_challenged(data):
+    """MiniStack answers most challenges without a session, and so without a password."""
+    name = data.get("ChallengeName")
+    # The response to this one is itself the proof of the password.
+    if name == "PASSWORD_VERIFIER":
+        return True
+    challenge, users = sessions.get(str(data.get("Session")), (None, []))
+    return challenge == name and (data.get("ChallengeResponses") or {}).get("USERNAME") in users
+
+
+def record_session(request, response):
+    challenge, users = sessions.get(str(request.get("Session")), (None, []))
+    if "AuthenticationResult" in response:
+        sessions.pop(str(request.get("Session")), None)
+    elif response.get("Session"):
+        given = request.get("AuthParameters") or request.get("ChallengeResponses") or {}
+        names = [given.get("USERNAME"), (response.get("ChallengeParameters") or {}).get("USER_ID_FOR_SRP")]
+        sessions[response["Session"]] = (response.get("ChallengeName", challenge), [*users, *filter(None, names)])
 
 
 def describe_issuer(pool_id, document, host):

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
+import { renderResult } from '../../src/output/render/index.ts';
 import { COGNITO_IMAGE } from '../../src/runtime/backing/sign-in/server.ts';
+import { assertGuideText } from '../support/guides.ts';
 import { listContainers } from './docker-cli.ts';
 import { buildSignInStack, openSignInProject } from './sign-in-project.ts';
 import { DOCKER_CLI } from './stand-ins.ts';
@@ -32,7 +34,30 @@ test('a service without a role verifies the tokens of its pool, and refuses othe
     );
   assert.ok(result.assumptions.includes('User pool Pool runs locally without its triggers'));
 
+  assertGuideText('sign-in', renderResult(result, { color: false, width: 200, verbose: false }));
   const token = await signIn();
+  for (const ChallengeName of ['SOFTWARE_TOKEN_MFA', 'NEW_PASSWORD_REQUIRED']) {
+    const answers = { NEW_PASSWORD: 'Another-password-1', SOFTWARE_TOKEN_MFA_CODE: '000000' };
+    const ChallengeResponses = { USERNAME: pool?.username, ...answers };
+    const request = { ClientId, ChallengeName, ChallengeResponses };
+    assert.equal((await call('RespondToAuthChallenge', request)).__type, 'NotAuthorizedException');
+  }
+  const invited = { UserPoolId: pool?.userPoolId, Username: 'new@example.com' };
+  await call('AdminCreateUser', { ...invited, TemporaryPassword: 'Temporary-password-1' });
+  const { ChallengeName, Session } = await call('InitiateAuth', {
+    ClientId,
+    AuthFlow: 'USER_PASSWORD_AUTH',
+    AuthParameters: { USERNAME: invited.Username, PASSWORD: 'Temporary-password-1' },
+  });
+  const respond = (USERNAME?: string) =>
+    call('RespondToAuthChallenge', {
+      ClientId,
+      ChallengeName,
+      Session,
+      ChallengeResponses: { USERNAME, NEW_PASSWORD: 'Another-password-1' },
+    });
+  assert.equal((await respond(pool?.username)).__type, 'NotAuthorizedException');
+  assert.ok((await respond(invited.Username)).AuthenticationResult);
   const { node, python } = await get(`/?token=${token}`);
   assert.deepEqual([node, python['cognito:groups']], [true, ['editors']]);
   const machine = await get(`/?token=${(await get('/machine')).access_token}`);

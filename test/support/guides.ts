@@ -17,6 +17,7 @@ export const GUIDE_TESTS = {
   'load-balancers': 'test/docker/shop.test.ts',
   'migrate-from-app-runner': 'test/integration/migrate/assess.test.ts',
   'one-off-tasks': 'test/docker/shop.test.ts',
+  'sign-in': 'test/docker/sign-in.test.ts',
   'smoke-tests': 'test/docker/shop.test.ts',
   serve: 'test/unit/docs/guides.test.ts',
   'service-discovery': 'test/docker/shop.test.ts',

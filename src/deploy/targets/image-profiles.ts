@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { isDotenvFile, UserError } from '../../base/common/index.ts';
+import { isDotenvFile, STACK_TYPE, UserError } from '../../base/common/index.ts';
 import { existsSync, join, realpathSync, relative, statSync } from '../../base/host/index.ts';
 import { type ImageAsset, isAssetCopy } from '../../input/assembly/index.ts';
 import {
@@ -46,7 +46,10 @@ export function describeUnusedDockerfiles(
   return Object.keys(dockerfiles).flatMap((image) => {
     const name = /([\w.-]*)(:[^/]*)?$/.exec(image)?.[1] ?? '';
     const isUsed = stacks.some(({ template, parameters }) =>
-      JSON.stringify([template.body, parameters, images]).includes(name),
+      // The templates of nested stacks are not open yet.
+      [name, STACK_TYPE].some((text) =>
+        JSON.stringify([template.body, parameters, images]).includes(text),
+      ),
     );
     return isUsed
       ? []

@@ -211,7 +211,7 @@ async function startRelay(
   throw new BackingError(
     'an earlier release started the AWS emulator, which cannot save its data',
     {
-      hint: 'Use another state directory with --state-dir.',
+      hint: 'Use another state directory.',
     },
   );
 }

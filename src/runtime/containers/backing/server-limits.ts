@@ -39,7 +39,7 @@ export function findServerLimit(
     return undefined;
   return {
     text: `Container ${container} needs the extension ${name}, which the local PostgreSQL image lacks`,
-    hint: 'Select an image that has it, with serverImages in overcast-cfn.yml or, for example, with --image postgres:17=pgvector/pgvector:pg17.',
+    hint: 'Select an image that has it, with serverImages in overcast-cfn.yml or with --image. For pgvector, that is pgvector/pgvector:pg<major version>.',
   };
 }
 
