@@ -17,7 +17,12 @@ import { join, relative } from '../../base/host/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { listSsmReads, readPlaceholderTable } from '../../input/language/index.ts';
 import { getAccount, type World } from '../../runtime/world/index.ts';
-import { getTemplateFiles, toTemplateReference } from '../targets/nested-template.ts';
+import {
+  findNestedTemplate,
+  getTemplateFiles,
+  matchProjectTemplate,
+  toTemplateReference,
+} from '../targets/nested-template.ts';
 import { type StackTarget, toDisplayPath } from '../targets/targets.ts';
 import { findMisnamedTemplate } from '../targets/template-match.ts';
 
@@ -73,6 +78,18 @@ function listStackInputs(world: World, stack: Stack): readonly BaseInput[] {
   const templates = Object.values(stack.resources)
     .filter(
       ({ type, physicalId }) => type === STACK_TYPE && !world.engine.stacks[physicalId as StackId],
+    )
+    // A template that the base has, and that CloudFormation rejects, is a fault of the base.
+    .filter(
+      ({ properties }) =>
+        !findNestedTemplate(`${properties['TemplateURL']}`, getTemplateFiles(world, stack)),
+    )
+    .filter(
+      ({ properties }) =>
+        matchProjectTemplate(
+          toTemplateReference(properties, stack.model),
+          getTemplateFiles(world, stack),
+        ).kind !== 'one',
     )
     .map(({ logicalId, properties }): BaseInput => {
       const reference = toTemplateReference(properties, stack.model);

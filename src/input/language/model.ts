@@ -39,6 +39,8 @@ export interface StackOrigins {
   /** Lacks the exports and outputs of deployed stacks, and tokens that are not replaced. */
   readonly inputs: Origins;
   readonly reads: readonly InputRead[];
+  /** Written by release 0.9.0, and no longer read. */
+  readonly lateValues?: { readonly [input: string]: string };
   /** For a template that fails before any resource is created: what each message depends on. */
   readonly rejections?: { readonly [message: string]: readonly string[] };
 }
