@@ -199,6 +199,8 @@ export interface WorldScenario {
     /** The naming properties of resources by type. */
     readonly resources?: ByName<readonly ByName<string>[]>;
   };
+  /** The weights by target group of each production listener rule that forwards to several. */
+  readonly split_rules?: ByName<ByName<number>>;
   /** What the roles that deploy may do, by ARN. */
   readonly deploying_roles?: ByName<{
     readonly stacks?: readonly string[];

@@ -11,7 +11,7 @@ const ENTITIES: { readonly [name: string]: string } = {
 };
 const ESCAPED: { readonly [letter: string]: string } = { n: '\n', r: '', t: '\t' };
 /** Markdown quotes, and the left border of a box or a table. */
-const MARGIN = /^(?: {0,40}[>|\u2500-\u257f] ?){1,8}/;
+const MARGIN = /^(?: {0,40}(?!>=)[>|\u2500-\u257f] ?){1,8}/;
 const BORDER = /[|\u2500-\u257f]/;
 const MAX_PREFIX_LENGTH = 256;
 /** Limits the text that a pattern searches. The parts of a message are joined again. */

@@ -36,7 +36,7 @@ const CUT = /(?:\.\.\.|…|",)$/;
 const FINAL_WORDS =
   /(?:in task exited|exit code:? \d+\)?|container health checks|memory usage|(?:Troubleshooting section|Developer Guide)\.|\(target-group \S+\)|\)\.|_COMPLETE|_PROGRESS|s\])$/;
 const UNFINISHED = /(?:[:,(]|\b(?:a|an|the|and|or|of|to|in|on|for|from|with|by|is|not|because))$/;
-const NEXT_SENTENCE = /^(?:Reason:|The closest|For more|Please|due to|[^\w/[])/;
+const NEXT_SENTENCE = /^(?:Reason:|User:(?: arn:|$)|The closest|For more|Please|due to|[^\w/[])/;
 /** Copilot prints a status reason below this. */
 export const PROGRESS_STATUS =
   /\[(?:create|update|delete|rollback) (?:failed|complete)\] +\[[\d.]+s\]$/;
@@ -172,9 +172,11 @@ function guessSeparator(text: string, next: Part): '' | ' ' {
   const [head = ''] = next.text.split(' ', 1);
   const isWord = (token: string) =>
     words.has(token.toLowerCase().replace(/^["(-]{1,2}|[.,:")]{1,3}$/g, ''));
-  if (/^[.,:)\]]/.test(head) || isWord(tail + head) || splitsSecret(text, next)) return '';
+  const isSplitWord = isWord(tail + head) && !(isWord(tail) && isWord(head));
+  if (/^[.,:)\]]/.test(head) || isSplitWord || splitsSecret(text, next)) return '';
   if (/@[tcp]{0,3}$/.test(tail)) return '';
   if (next.followsSpace || head.startsWith('(') || isWord(head)) return ' ';
+  if (/[a-z\d]\. [A-Z][a-z]|\/: |^\d+ [a-z]+\(/.test(`${tail} ${head}`)) return ' ';
   if (/\barn:|:\/\//.test(tail) || head.includes('@') || text.endsWith(`| ${tail}`)) return '';
   if (isWord(tail) || /[:,|)]$/.test(tail)) return ' ';
   return next.followsFullLine || /[\d/_-]|[a-z][A-Z]/.test(tail) ? '' : ' ';

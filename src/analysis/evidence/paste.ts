@@ -3,7 +3,7 @@
 import { type JsonObject, maskOutput } from '../../base/common/index.ts';
 import { parseEventKind } from '../../base/messages/index.ts';
 import { readStringField } from './fields.ts';
-import { type Observation, observe } from './observations.ts';
+import { listObserved, type Observation, observe } from './observations.ts';
 import {
   findCompletion,
   findPrintedCause,
@@ -27,6 +27,7 @@ import {
 import { extractObjects } from './paste-json.ts';
 import { cutMessage, type FoundMessage, findMessages } from './paste-messages.ts';
 import { findNames, listTerms, type PastedNames } from './paste-names.ts';
+import { completeMessage } from './paste-parts.ts';
 import { unwrapTables } from './paste-tables.ts';
 import { parseTextRows } from './text-rows.ts';
 
@@ -45,6 +46,8 @@ export interface Paste {
   readonly hasError: boolean;
   /** Whether the text has no rows, messages of AWS or output of a container. */
   readonly isUnrelated: boolean;
+  /** The message that was read in place of the text, which quotes a part of it. */
+  readonly wholeMessage?: string;
 }
 
 const SHORTENED = 'The text is long, so only its ends and the parts with known messages were read';
@@ -58,6 +61,23 @@ const MEMBERS = ['message', 'stoppedReason', 'ResourceStatusReason'];
 
 /** @param isAlone - Beside the responses of AWS, a log is taken for the output of a container. */
 export function readPaste(input: string, isAlone: boolean): Paste {
+  const paste = readText(input, isAlone);
+  const isRead =
+    paste.observations.some(({ kind }) => kind === 'cause' || kind === 'completion') ||
+    findPrintedCause(listObserved(paste.observations, 'output')) !== undefined ||
+    !paste.documents.every(isGeneral);
+  const wholeMessage =
+    isAlone && !isRead ? completeMessage(paste.restoredText.split('\n')) : undefined;
+  return wholeMessage === undefined ? paste : { ...readText(wholeMessage, true), wholeMessage };
+}
+
+/** Whether an item says no more than a part of a message can. */
+function isGeneral(item: JsonObject): boolean {
+  const isUnnamed = item['LogicalResourceId'] === '<resource>' && item['ResourceType'] === '';
+  return isUnnamed || 'evidenceGaps' in item;
+}
+
+function readText(input: string, isAlone: boolean): Paste {
   const { objects, rest: text } = extractObjects(input);
   const shortened = shortenText(text);
   const rest = unwrapTables(shortened);

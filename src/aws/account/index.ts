@@ -28,6 +28,8 @@ export interface Account extends AppRunnerAccount {
   exports?: JsonObject;
   /** The `exports` and `resources` outside the stacks that hold a name, as in the scenario. */
   taken?: JsonObject;
+  /** The `split_rules` of the scenario. */
+  splitRules?: JsonObject;
 }
 
 export function createAccount(): Account {

@@ -1,4 +1,4 @@
-import { asNonEmptyString, type JsonObject } from '../../base/common/index.ts';
+import { asNonEmptyString, filterObjects, type JsonObject } from '../../base/common/index.ts';
 import { checkNetworkAcl } from './network-acls.ts';
 import { type Reachability, requireAllPaths, toReachable, toUnreachable } from './reachability.ts';
 import {
@@ -156,6 +156,14 @@ function followRoute(
   if (table.id === undefined) {
     const text = `subnet ${subnet} has no route table association, so it has only the local route of the main route table`;
     return toUnreachable('Subnet', subnet, null, text);
+  }
+  // The facts of an account list the routes whose target was deleted or detached.
+  const dead = filterObjects(
+    findEc2Resource(topology, 'RouteTable', table.id)?.['BlackholeRoutes'],
+  ).find((one) => matchRoute(one, peer) !== 'no');
+  if (dead !== undefined) {
+    const text = `the route to ${peer.name} in route table ${table.id} of ${subnet} is a blackhole, because ${getTarget(dead)} is gone`;
+    return toUnreachable('RouteTable', table.id, 'BlackholeRoutes', text);
   }
   const text = `route table ${table.id} of ${subnet} has no route to ${peer.name}`;
   return toUnreachable('RouteTable', table.id, null, text);

@@ -14,7 +14,7 @@ import { getTaskSets } from './deployments/task-set.ts';
 import { throwIfInvalid } from './exception.ts';
 import { connectGateways } from './gateways/connections.ts';
 import { assertPublicIpSupported, assertServiceProviders } from './instances/capacity-strategy.ts';
-import { assertLoadBalancersAttached } from './load-balancing/attachment.ts';
+import { assertLoadBalancersAttached, assertTrafficSettled } from './load-balancing/attachment.ts';
 import { rolloutReason } from './messages.ts';
 import {
   countLive,
@@ -87,6 +87,13 @@ export function updateService(context: EcsContext, request: JsonObject): Service
   const isRechecked = keepsBalancers && definition?.arn !== primary?.revision.taskDefinition;
   const checked = isRechecked ? undefined : (existing['loadBalancers'] ?? []);
   assertLoadBalancersAttached(context, merged, checked);
+  const isDeployed =
+    controller === 'ECS' &&
+    primary !== undefined &&
+    definition !== undefined &&
+    (request['forceNewDeployment'] === true ||
+      !isSameRevision(createServiceRevision(definition, merged), primary.revision));
+  if (isDeployed && context.account.splitRules) assertTrafficSettled(context, merged);
   assertDeploymentRoles(context, merged);
   if ('gatewayConnectors' in request) {
     if (staysRolling(service, merged)) throwIfInvalid(validateRollingConnector(existing, request));

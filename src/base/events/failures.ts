@@ -8,6 +8,8 @@ export type FailureKind =
   // CloudFormation
   | 'stack-timeout'
   | 'validation-failed'
+  | 'secret-missing'
+  | 'secret-key-missing'
   | 'export-update-blocked' // values: importers
   | 'export-delete-blocked' // values: importers
   // Creating or updating a resource

@@ -149,7 +149,7 @@ const CATALOG = {
     warning: 'risk',
     title: 'own',
     scenario: [],
-    liveFix: 'Grant the missing permission',
+    liveFix: 'Correct the policy',
   },
   'TASK-LACKS': {
     warning: 'risk',

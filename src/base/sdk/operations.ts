@@ -23,6 +23,7 @@ interface Packages {
   route53: typeof import('@aws-sdk/client-route-53');
   s3: typeof import('@aws-sdk/client-s3');
   secretsmanager: typeof import('@aws-sdk/client-secrets-manager');
+  servicediscovery: typeof import('@aws-sdk/client-servicediscovery');
   ssm: typeof import('@aws-sdk/client-ssm');
   sts: typeof import('@aws-sdk/client-sts');
   wafv2: typeof import('@aws-sdk/client-wafv2');

@@ -207,6 +207,12 @@ export const SDK_SERVICES = {
     reads: ['DescribeSecret', 'GetResourcePolicy'],
     served: false,
   },
+  servicediscovery: {
+    package: 'servicediscovery',
+    client: 'ServiceDiscoveryClient',
+    reads: ['ListNamespaces', 'ListServices'],
+    served: false,
+  },
   ssm: {
     package: 'ssm',
     client: 'SSMClient',

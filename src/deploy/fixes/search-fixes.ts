@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { computeDigest, readMeantName, toPointer } from '../../base/common/index.ts';
-import type { Finding } from '../../base/findings/index.ts';
+import { type Finding, identifyProblem } from '../../base/findings/index.ts';
 import { receiveAbort } from '../../base/host/index.ts';
 import {
   createUnifiedDiff,
@@ -125,7 +125,9 @@ export async function searchFixes(
     const result = addOffer(findings, attempt, added, outcome.harm ? [outcome.harm.stackName] : []);
     if (reason === undefined || choice !== undefined) return result;
     const removesCause = remaining?.code !== attempt.finding.code;
-    if (suggested === undefined || (removesCause && !isCauseRemoved)) suggested = result;
+    const isFutile = !removesCause && isSameProblem(remaining, attempt.finding);
+    if (!isFutile && (suggested === undefined || (removesCause && !isCauseRemoved)))
+      suggested = result;
     isCauseRemoved ||= removesCause;
     if (remaining !== undefined) extend([remaining]);
   }
@@ -266,4 +268,9 @@ async function toFix(
     ...(Object.keys(parameters).length > 0 && { parameters }),
     tried: { verdict, status },
   };
+}
+
+function isSameProblem(a: Finding, b: Finding): boolean {
+  const toEdits = ({ remedies = [] }: Finding) => remedies.map(({ edits }) => edits);
+  return identifyProblem(a) === identifyProblem(b) && isDeepStrictEqual(toEdits(a), toEdits(b));
 }

@@ -52,6 +52,9 @@ export function seedWorld(
   const taken = scenario?.world['taken'];
   if (isObject(taken)) account.taken = taken;
   else if (scenario !== undefined) delete account.taken;
+  const splitRules = scenario?.world['split_rules'];
+  if (isObject(splitRules)) account.splitRules = splitRules;
+  else if (scenario !== undefined) delete account.splitRules;
   seedNetwork(account.ec2, scenario?.world ?? {});
   // Keep a role that an earlier operation created.
   if (Array.isArray(roles)) account.ecs.hasLinkedRole ??= roles.some(isEcsPrincipal);

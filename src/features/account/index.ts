@@ -40,6 +40,6 @@ export {
   readStackTree,
   requireStack,
 } from './stack-tree.ts';
-export { listUnexplainedResources } from './unexplained-resources.ts';
+export { listUnexplainedResources, readDeclarations } from './unexplained-resources.ts';
 export { pollService, type ServicePoll } from './watch-service.ts';
 export { watchStack } from './watch-stack.ts';

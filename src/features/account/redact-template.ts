@@ -24,6 +24,8 @@ const ENVIRONMENT = /^(runtime)?environment(variables)?$/i;
 /** What these resources do with a value decides the diagnosis, and AWS displays it anyway. */
 export const STRUCTURAL_TYPE =
   /^AWS::(ECS|ECR|EC2|ElasticLoadBalancingV2|IAM|Logs|CloudFormation)::/;
+/** It names a secret, and does not hold it. */
+const SECRET_REFERENCE = /^\{\{resolve:secretsmanager:[\w/+=.@:-]+\}\}$/;
 /** Each edit parses the template again. */
 const MAX_YAML_EDITS = 100;
 
@@ -175,7 +177,7 @@ function findEnvironmentValues(
 
 function redactExpression(value: JsonValue): JsonValue {
   if (Array.isArray(value)) return value.map(redactExpression);
-  if (!isObject(value)) return value === '' ? value : MASK;
+  if (!isObject(value)) return value === '' || SECRET_REFERENCE.test(`${value}`) ? value : MASK;
   const [[key, argument] = ['', null]] = Object.entries(toObject(value));
   if (/^(Ref|Fn::(GetAtt|ImportValue))$/.test(key)) return value;
   const [first = '', ...rest] = Array.isArray(argument) ? argument : [argument];

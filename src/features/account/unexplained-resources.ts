@@ -168,6 +168,9 @@ function findIdentities(
   const declaredRoles = (definition ? [] : listLogicalIds(named))
     .flatMap((id) => listReferences('', getProperties(id)))
     .flatMap(([kind, value]) => (kind === 'role' ? resolve(value) : []));
+  const providerRoles = listProviders(type, getProperties(logicalId), declared)
+    .flatMap((id) => listReferences('', getProperties(id)))
+    .flatMap(([kind, value]) => (kind === 'role' ? resolve(value) : []));
   const parts = [
     ...readObjects(service, 'loadBalancers').map((it) => readStringField(it, 'targetGroupArn')),
     ...selectTasks(service, tasks).map((task) => extractName(readStringField(task, 'taskArn'))),
@@ -180,13 +183,36 @@ function findIdentities(
     functions: [...select('function'), ...handlers].map(
       (id) => /:function:([^:]+)/.exec(id)?.[1] ?? id,
     ),
-    roles: [...select('role'), ...taskRoles, ...declaredRoles]
+    roles: [...select('role'), ...taskRoles, ...declaredRoles, ...providerRoles]
       .filter(Boolean)
       .map((id) => extractName(id)),
     siblings: [...physicalIds].flatMap(([id, value]) =>
       id === logicalId ? [] : extractName(value),
     ),
   };
+}
+
+/** Lists the capacity providers of the stack that can launch instances for a service. */
+function listProviders(
+  type: string,
+  properties: JsonObject,
+  declared: JsonObject,
+): readonly string[] {
+  const { CapacityProviderStrategy: strategy, LaunchType: launchType } = properties;
+  if (type !== 'AWS::ECS::Service' || launchType !== undefined) return [];
+  const named = readObjects(properties, 'CapacityProviderStrategy').map(
+    (item) => item['CapacityProvider'] ?? null,
+  );
+  return Object.entries(declared)
+    .filter(([, resource]) => getMember(resource, 'Type') === 'AWS::ECS::CapacityProvider')
+    .filter(
+      // Without a strategy, the service uses the default of its cluster.
+      ([id, resource]) =>
+        strategy === undefined ||
+        listLogicalIds(named).includes(id) ||
+        named.includes(getMember(getMember(resource, 'Properties'), 'Name') ?? ''),
+    )
+    .map(([id]) => id);
 }
 
 function listLogicalIds(value: JsonValue): readonly string[] {

@@ -31,6 +31,7 @@ import { explainObservedStack, type StackExplanation } from './observed-diagnosi
 import { listEvidenceRequests, listMissingStacks, listTaskRequests } from './observed-gaps.ts';
 import { type AwsStack, toAwsStack } from './observed-stack.ts';
 import { takeInventory } from './stack-inventory.ts';
+import { addDeletionRisk, addPreviousReferences } from './whole-operation.ts';
 
 export type Options = Omit<EvidenceRequest, 'evidence'> & {
   /** Reads the account. By default, the evidence has what an earlier command has read. */
@@ -211,6 +212,14 @@ export async function explainTree(analysis: Analysis, member: Member): Promise<T
     requests: responses.readAtMs === undefined ? listTaskRequests(observed, aws) : [],
     findings: own.findings
       .filter((finding) => !isExplained(finding))
+      .map((finding) =>
+        isRolledBack(operation)
+          ? addPreviousReferences(finding, evidence, isLocal ? dryRun : undefined)
+          : finding,
+      )
+      .map((finding) =>
+        dryRun && operation?.kind === 'DELETE' ? addDeletionRisk(finding, dryRun) : finding,
+      )
       .map((finding) => (isLocal ? finding : redactSource(finding, redact))),
     assumptions: [
       ...own.assumptions.filter((text) => !omitted.includes(text)),

@@ -102,13 +102,14 @@ function judgeDenial(error: Denial, role: JsonObject, name: string): RoleJudgmen
       resource ? applies : (one) => coversAction(one, action),
     );
   const isBounded = 'boundary' in role && !mayAllow('boundary');
+  // An explicit deny decides, whatever the role allows.
+  if (deniedBy && (isBounded || !mayAllow('statements')))
+    return { fact: `The policies of ${name} have no Deny statement for ${action} now` };
   if (!mayAllow('statements'))
     return isBounded
       ? {
           fact: `Neither the policies nor the permissions boundary of ${name} allow ${action}`,
-          ...(!deniedBy && {
-            hint: `Grant ${resource ? call : action} to ${name}, and allow it in its permissions boundary.`,
-          }),
+          hint: `Grant ${resource ? call : action} to ${name}, and allow it in its permissions boundary.`,
         }
       : { fact: `No policy of ${name} allows ${resource ? call : action}` };
   if (isBounded)

@@ -1,4 +1,5 @@
 /** Separates what a pasted fragment states from the stack that is assumed in order to diagnose it. */
+import { summarizeReason } from '../../analysis/diagnosis/index.ts';
 import {
   HANG_REASON,
   listEnvironmentValues,
@@ -14,6 +15,7 @@ export interface PastedText extends Paste {
   readonly text: string;
 }
 
+const COMPLETED = 'The text is taken for a part of a known message, and the rest of it is assumed';
 const MAX_MESSAGES = 3;
 const MAX_MESSAGE_LENGTH = 500;
 const CLI_TEXT_OUTPUT = /^(?:STACKEVENTS|SERVICES|EVENTS)\t/m;
@@ -57,7 +59,10 @@ export function restateFragment(
     diagnosis: result.diagnosis.map((finding) =>
       restateFinding(finding, paste.restoredText, failed !== undefined),
     ),
-    assumptions: result.assumptions.filter((text) => !notes.includes(text)),
+    assumptions: [
+      ...(paste.wholeMessage === undefined ? [] : [COMPLETED]),
+      ...result.assumptions.filter((text) => !notes.includes(text)),
+    ],
     fragment: {
       ...(stackName && { stackName }),
       ...(status && paste.restoredText.includes(status) && { status }),
@@ -119,10 +124,16 @@ function readMessages(item: JsonValue): readonly string[] {
 
 /** A fragment does not show how many tasks stopped, and an exit code may be inferred. */
 function restateFinding(finding: FindingResult, pasted: string, hasFailed: boolean): FindingResult {
+  const reason = finding.evidence.find(({ source }) => source === 'stack-event')?.text;
   const title = finding.title
+    .replace(/ could not be deleted$/, (end) =>
+      reason ? `${end}: ${summarizeReason(reason)}` : end,
+    )
     .replace(/ \((?:exit code (\d+), )?\d+ tasks?\)/, (_, code?: string) =>
       code && pasted.includes(code) ? ` (exit code ${code})` : '',
     )
+    // A resource without a name adds nothing to the cause.
+    .replace(/^(?:<resource>(?: \([\w:]+\))?|Stack <[\w-]+>) (?:failed|could not be deleted): /, '')
     .replace(/^<service>(?: \([\w:]+\))?(?= failed)/, hasFailed ? 'The service' : 'A task')
     .replace(/^(?:Cluster |Service )?<(service|resource|cluster)>(?: \([\w:]+\))?/, 'The $1')
     .replace('container <container>', 'a container');

@@ -84,11 +84,17 @@ function addCalls(
   );
   const denied = calls.find(isDenial);
   const advice = denied
-    ? `The denial of ${describeCall(denied)} may be the cause. If the call is required, allow it in the policy that the error names.`
+    ? `The denial of ${describeCall(denied)} may be the cause. ${adviseOnDenial(denied)}`
     : 'Check whether the failed call in CloudTrail is the cause.';
   // The first item states the failure, and brief output shows only the next two.
   const evidence = finding.evidence.toSpliced(1, 0, ...added);
   return { ...finding, evidence, hint: finding.hint ? `${advice} ${finding.hint}` : advice };
+}
+
+function adviseOnDenial({ errorMessage }: TrailCall): string {
+  if (!/explicit deny/.test(errorMessage))
+    return 'If the call is required, allow it in the policy that the error names.';
+  return 'If the call is required, exempt the caller from the Deny statement in the policy that the error names.';
 }
 
 function describeCall({ service, operation, caller, invokedBy }: TrailCall): string {

@@ -290,6 +290,10 @@ export const WORLD_PARSERS: { readonly [key: string]: ValueParser<unknown> } = {
     'What --from-aws did not check, with any IAM action to grant. It does not affect the verdict.',
     listOf(shape({ subject: text, reason: text, action: text }, ['subject', 'reason'])),
   ),
+  split_rules: documented(
+    'The weights by target group of each production listener rule that forwards to several.',
+    mapOf(mapOf(count)),
+  ),
   taken: documented(
     'Names in use outside the stacks: the exporting stack by export name, and the naming properties of resources by type.',
     shape({ exports: keysAndValues, resources: mapOf(listOf(keysAndValues)) }),

@@ -20,7 +20,11 @@ export function renderFragment(
   const names = [stackName, status].flatMap((part) => (part ? sanitizeText(part) : []));
   const stated = [
     ...(resource === undefined ? [] : [paint.strong(sanitizeText(resource))]),
-    ...messages.flatMap((message) => wrapText(message, 2, width)),
+    ...messages
+      .filter(
+        (message) => !diagnosis.some(({ title }) => title.endsWith(message.replace(/\.$/, ''))),
+      )
+      .flatMap((message) => wrapText(message, 2, width)),
   ];
   const gap = investigation ? 'states no cause' : 'shows no failure of a stack or a service';
   const advice = `The text ${gap}. Run this command, and pass its output to "explain --evidence":`;
@@ -52,14 +56,12 @@ export function renderFragment(
 /** The messages are printed above the findings, and the times of the evidence may be placeholders. */
 function omitRepeats(finding: FindingResult, messages: readonly string[]): FindingResult {
   const isShown = (text: string) => messages.some((message) => message.includes(text));
-  const [, subject, quote = ''] = /^(.*? failed): (.*?)(?: …)?$/.exec(finding.title) ?? [];
   const isRepeat = ({ source, text }: FindingResult['evidence'][number]) =>
     isShown(text) ||
     /\(port unknown\)|\(reason unknown\)/.test(text) ||
     (source === 'task' && /^\d+ tasks? stopped/.test(text));
   return {
     ...finding,
-    title: subject !== undefined && isShown(quote) ? subject : finding.title,
     evidence: finding.evidence
       .filter((item) => !isRepeat(item))
       .map((item) => ({ ...item, at: null })),

@@ -9,6 +9,7 @@ import { runExplainFromAws } from '../../../src/features/explain/explain-aws.ts'
 import { isTaskFault } from '../../../src/features/explain/files/symptoms.ts';
 import { explainEvidence } from '../../../src/features/index.ts';
 import type { ResultDocument } from '../../../src/output/result/index.ts';
+import { assertConsistentAdvice } from '../../support/advice.ts';
 import { createTempDir } from '../../support/command.ts';
 import { writeFiles } from '../check/sample-project.ts';
 import { type Item, toArn, toStackId } from './account-state.ts';
@@ -96,7 +97,9 @@ export async function assertExplained(
   // With SEEDS, every fault is tried in both phases.
   const phases = PHASES.filter((_, at) => process.env['SEEDS'] || t.name.length % 4 === at);
   for (const phase of phases) {
-    const causes = listCauses(await explainSetup(t, arrange(true), phase));
+    const explained = await explainSetup(t, arrange(true), phase);
+    assertConsistentAdvice(explained);
+    const causes = listCauses(explained);
     assert.deepEqual(
       codes.filter((code) => !causes.includes(code)),
       [],

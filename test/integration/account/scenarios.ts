@@ -7,6 +7,7 @@ import type { CheckRequest } from '../../../src/deploy/requests/index.ts';
 import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
 import { runCheck } from '../../../src/features/check/run-check.ts';
 import type { ResultDocument } from '../../../src/output/result/index.ts';
+import { assertConsistentAdvice } from '../../support/advice.ts';
 import { assertWithinPolicy } from '../../support/check-policy.ts';
 import { createTempDir } from '../../support/command.ts';
 import { writeFiles } from '../check/sample-project.ts';
@@ -61,6 +62,7 @@ export async function checkSetup(t: TestContext, setup: Setup): Promise<ResultDo
   };
   const result = await check({ fromAws: true, saveScenario: saved });
   assertWithinPolicy(account.calls);
+  assertConsistentAdvice(result);
   const { length } = account.calls;
   const replayed = await check({ scenario: saved });
   assert.equal(account.calls.length, length);

@@ -32,7 +32,9 @@ export function findQuotedProperty(
       type === 'AWS::EC2::LaunchTemplate' && values.includes(physicalId ?? ''),
   );
   for (const resource of [failed, ...(reason.includes('launch template') ? templates : [])]) {
-    const path = findQuotedValue(reason, resource.properties);
+    // A message names the controller to say why it rejects another property.
+    const { DeploymentController: _controller, ...properties } = resource.properties;
+    const path = findQuotedValue(reason, properties);
     if (path !== undefined) return { resource, path };
   }
   return undefined;

@@ -1,10 +1,17 @@
-import { asText, type JsonObject, type JsonValue, jsonEquals } from '../../../base/common/index.ts';
+import {
+  asText,
+  getOwnMember,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  jsonEquals,
+} from '../../../base/common/index.ts';
 import { findListenerRoute, getTargetGroupAttachment } from '../../elbv2/index.ts';
 import { listResourcesOfType, wasDeleted } from '../../resources/index.ts';
 import { type EcsContext, recordEcsAssumption } from '../context.ts';
 import { invalidParameter, throwIfInvalid } from '../exception.ts';
 import { ecsFailures } from '../failures.ts';
-import { validateTrafficRoutes } from '../requests/listener-rules.ts';
+import { type ListenerRouteLookup, validateTrafficRoutes } from '../requests/listener-rules.ts';
 import { errorIf } from '../requests/request-error.ts';
 import { getMember, list } from '../requests/request-values.ts';
 
@@ -47,6 +54,19 @@ export function assertLoadBalancersAttached(
       'network',
     );
   }
+}
+
+/** A deployment that starts finds the weights that an earlier one, or a person, has left in the rule. */
+export function assertTrafficSettled({ account }: EcsContext, request: JsonObject): void {
+  const findRoute: ListenerRouteLookup = (route) => {
+    const weights = getOwnMember(account.splitRules, asText(route) ?? '');
+    if (!isObject(weights)) return undefined;
+    const shares = Object.entries(weights).map(([group, one]) => ({ group, weight: Number(one) }));
+    return { kind: 'rule', shares, onlyForwards: false };
+  };
+  const hint =
+    'The listener rule in the account is split, so ECS rolls back every deployment. Before you deploy, give all the weight to the target group whose targets are healthy. "explain --service <cluster>/<service> --from-aws" prints the command.';
+  throwIfInvalid(validateTrafficRoutes(request, findRoute).map((error) => ({ ...error, hint })));
 }
 
 /** The message is that of Elastic Load Balancing. The wording of ECS has not been observed. */

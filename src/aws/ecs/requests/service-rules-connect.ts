@@ -2,9 +2,11 @@ import {
   asNumber,
   asText,
   formatChoices,
+  getAtPath,
   isObject,
   type JsonObject,
   type JsonValue,
+  withDetail,
 } from '../../../base/common/index.ts';
 import { getNamespaceStatus, lookUpNamespace } from '../../servicediscovery/index.ts';
 import { type EcsContext, recordEcsAssumption } from '../context.ts';
@@ -186,10 +188,34 @@ function validateUniqueNames(
   const usedNames = listOtherEndpoints(context, own, namespace).map(getDiscoveryName);
   return listEndpoints(request).flatMap((exposed, index): readonly EcsRequestError[] => {
     const name = getDiscoveryName(exposed);
-    if (name === undefined || !usedNames.includes(name)) return [];
+    const holder = name && findOutsideHolder(context, namespace, name);
+    if (name === undefined || !(holder || usedNames.includes(name))) return [];
     const failure = ecsFailures.discoveryNameInUse.create({ namespace: namespaceArn });
-    return [{ ...failure, path: [...PATH, 'services', index], code: 'ClientException' }];
+    const summary = `The discovery name ${name} is already used by ${holder}`;
+    const described = holder ? withDetail(failure, { summary }) : failure;
+    return [{ ...described, path: [...PATH, 'services', index], code: 'ClientException' }];
   });
+}
+
+/** Returns the ECS service outside the stacks that the facts of the account list for a name. */
+function findOutsideHolder(
+  context: EcsContext,
+  namespace: string,
+  name: string,
+): string | undefined {
+  const { taken, other } = context.account;
+  const { id } = lookUpNamespace(other, namespace);
+  const holder = list(getAtPath(taken, ['resources', 'AWS::ServiceDiscovery::Service'])).find(
+    ({ NamespaceId, Name }) => Name === name && lookUpNamespace(other, `${NamespaceId}`).id === id,
+  );
+  const service = asText(holder?.['ManagedBy']);
+  if (holder !== undefined && service === undefined)
+    recordEcsAssumption(
+      context,
+      `Service Connect can use the name ${name}, although its namespace has a Cloud Map service of that name`,
+      'dependency',
+    );
+  return service;
 }
 
 function listOtherEndpoints(

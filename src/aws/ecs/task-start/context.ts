@@ -25,6 +25,10 @@ export interface AccountServices extends RegionalStores {
   readonly secrets: SecretsState;
   readonly discovery: DiscoveryState;
   readonly s3: S3State;
+  /** The names that resources outside the stacks hold. */
+  readonly taken?: JsonObject;
+  /** The weights by target group of the listener rules that forward to several on AWS. */
+  readonly splitRules?: JsonObject;
   /** Lists the named resources that running stack operations have yet to create. */
   readonly listPlanned?: () => readonly PlannedResource[];
   /** Whether a stack is about to make a subnet public, concurrently with the given resource. */

@@ -117,6 +117,8 @@ const EGRESS_HINTS: { readonly [property: string]: string } = {
   SecurityGroupEgress: 'Allow outbound TCP 443 in this security group.',
   SecurityGroupIngress:
     'In this security group, allow inbound TCP 443 from the tasks or instances.',
+  BlackholeRoutes:
+    'Point that route to a gateway that exists, with "aws ec2 replace-route" or in the stack that owns it.',
   PrivateDnsEnabled: 'Set PrivateDnsEnabled to true on the VPC endpoint.',
   EnableDnsHostnames: 'Set EnableDnsHostnames to true on the VPC.',
   EnableDnsSupport: 'Set EnableDnsSupport to true on the VPC.',

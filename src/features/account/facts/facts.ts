@@ -88,6 +88,7 @@ export interface Facts {
   readonly secretMetadata: Map<string, JsonObject>;
   readonly subnetMetadata: Map<string, JsonObject>;
   readonly vpcDns: Map<string, JsonObject>;
+  readonly splitRules: Map<string, JsonObject>;
   readonly imagePlatforms: Map<string, string[]>;
   readonly resources: Map<string, Map<string, JsonObject>>;
   readonly missing: Map<MissingKind, string[]>;
@@ -130,6 +131,7 @@ export function createFacts(
     secretMetadata: new Map(),
     subnetMetadata: new Map(),
     vpcDns: new Map(),
+    splitRules: new Map(),
     imagePlatforms: new Map(),
     resources: new Map(),
     missing: new Map(),
@@ -192,6 +194,7 @@ export function toScenario(facts: Facts): Scenario {
     secret_metadata: toSortedObject(facts.secretMetadata),
     subnet_metadata: toSortedObject(facts.subnetMetadata),
     vpc_dns: toSortedObject(facts.vpcDns),
+    split_rules: toSortedObject(facts.splitRules),
     clusters: toSortedObject(facts.clusters),
     image_platforms: toSortedObject(facts.imagePlatforms),
     log_groups: facts.logGroups.toSorted(),

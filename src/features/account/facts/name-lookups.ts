@@ -2,6 +2,7 @@
 
 import { extractName, formatArn } from '../../../base/common/index.ts';
 import { readAll, unlessNotFound } from '../../../base/sdk/index.ts';
+import { DISCOVERY_SERVICE, findDiscoveryHolder } from './discovery-names.ts';
 import type { Facts } from './facts.ts';
 import type { Claim, Holder } from './name-claim.ts';
 import { findLogGroup } from './named-resources.ts';
@@ -115,6 +116,10 @@ export const NAME_LOOKUPS: { readonly [type: string]: NameLookup } = {
       const differences = secret.DeletedDate && { ScheduledForDeletion: 'true' };
       return [{ physicalId: secret.ARN ?? name, ...(differences && { differences }) }];
     },
+  },
+  [DISCOVERY_SERVICE]: {
+    actions: ['servicediscovery:ListNamespaces', 'servicediscovery:ListServices'],
+    list: findDiscoveryHolder,
   },
   'AWS::SSM::Parameter': byName('ssm:DescribeParameters', async ({ reader }, { name }) => {
     const { Parameters } = await readAll(reader, 'ssm', 'DescribeParameters', {

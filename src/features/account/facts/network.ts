@@ -223,7 +223,13 @@ function addSubnet(facts: Facts, subnet: Aws.Subnet, tables: readonly Aws.RouteT
   if (table === undefined) return;
   addResource(facts, 'AWS::EC2::SubnetRouteTableAssociation', SubnetId, { SubnetId, RouteTableId });
   if (isOwned(facts, 'AWS::EC2::RouteTable', RouteTableId)) return;
-  addResource(facts, 'AWS::EC2::RouteTable', RouteTableId, pickMembers(table, ['VpcId']));
+  const dead = (table.Routes ?? []).filter(({ State }) => State === 'blackhole');
+  addResource(facts, 'AWS::EC2::RouteTable', RouteTableId, {
+    ...pickMembers(table, ['VpcId']),
+    ...(dead.length > 0 && {
+      BlackholeRoutes: dead.map((route) => pickMembers(route, ROUTE_PROPERTIES)),
+    }),
+  });
   for (const route of table.Routes ?? []) {
     const {
       DestinationCidrBlock: ipv4,

@@ -38,6 +38,7 @@ import {
   runningDefinitionReader,
   runningDigestReader,
 } from './running-services.ts';
+import { runningTrafficReader } from './running-traffic.ts';
 import { deployedSecretReader, secretReader } from './secrets.ts';
 import { associationReader } from './shared-network.ts';
 import { NAME_READERS } from './taken-names.ts';
@@ -85,6 +86,7 @@ export const READERS: readonly AnyReader[] = [
   ownServiceReader,
   runningDefinitionReader,
   runningDigestReader,
+  runningTrafficReader,
   balancerReader,
   certificateReader,
   clusterReader,

@@ -8,6 +8,7 @@ import { toBatches } from '../stack-services.ts';
 import type { DeployedResource, Facts } from './facts.ts';
 import { recordDeleted, recordResourceFacts, resolveDeployed } from './own-resources.ts';
 import { type Reader, refer } from './reader.ts';
+import { listSettledRules, runningTrafficReader } from './running-traffic.ts';
 
 const SERVICES_PER_CALL = 10;
 const TASKS_PER_CALL = 100;
@@ -20,6 +21,8 @@ interface OwnService extends DeployedResource {
 interface RunningService extends OwnService {
   readonly definition: string;
   readonly hasTasks: boolean;
+  /** Its production listener rules, unless a deployment is running. */
+  readonly rules: readonly string[];
 }
 
 /** Takes services of one cluster. */
@@ -40,6 +43,7 @@ export const ownServiceReader: Reader<readonly OwnService[], readonly RunningSer
     running.flatMap((one) => [
       refer(runningDefinitionReader, one),
       ...(one.hasTasks ? [refer(runningDigestReader, one)] : []),
+      ...(one.rules.length > 0 ? [refer(runningTrafficReader, one)] : []),
     ]),
 };
 
@@ -85,7 +89,8 @@ async function readServices(facts: Facts, batch: readonly OwnService[]) {
         desired_count: desiredCount,
         ...(runningCount > 0 && { running_count: runningCount }),
       });
-      return definition === undefined ? [] : { ...own, definition, hasTasks: runningCount > 0 };
+      if (definition === undefined) return [];
+      return { ...own, definition, hasTasks: runningCount > 0, rules: listSettledRules(found) };
     }
     if (response === undefined || found !== undefined || failure?.reason === 'MISSING')
       recordDeleted(facts, own);

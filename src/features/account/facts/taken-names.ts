@@ -27,6 +27,7 @@ import {
 } from '../../../input/language/index.ts';
 import { canReadName, listCommonActions, readHolders } from './cloud-control-names.ts';
 import type { CompiledStack } from './compile-stacks.ts';
+import { listConnectNames } from './discovery-names.ts';
 import { type Facts, toScenario } from './facts.ts';
 import { type Claim, describeClaim } from './name-claim.ts';
 import { NAME_LOOKUPS } from './name-lookups.ts';
@@ -104,7 +105,8 @@ function listCandidates(stacks: readonly CompiledStack[]): readonly Candidate[] 
     Object.values(stack.compiled.model.resources).flatMap(({ logicalId, type, properties }) => {
       const facts = getRegistry().facts(type);
       const items = facts === undefined ? [] : listNamedItems(facts, properties);
-      return items.map((item) => ({ ...item, stack, logicalId }));
+      const all = [...items, ...listConnectNames(type, properties)];
+      return all.map((item) => ({ ...item, stack, logicalId }));
     }),
   );
 }

@@ -5,19 +5,13 @@ import { listenerReader, listenerRuleReader } from '../facts/load-balancing.ts';
 import { listFailedRules } from './listener-rules.ts';
 import { type Incident, isDeleted, type NamedKind } from './read-named.ts';
 
-const ENDED = /deployment failed|rolling back|rolled back/;
-
-/** ECS changes the weights during a deployment, and one that does not complete can leave them wrong. */
-function findRules({ failures, responses }: Incident, resource: string): readonly string[] {
-  return responses.services.flatMap((service) => {
-    const isSuspect =
-      readObjects(service, 'deployments').some(
-        ({ rolloutState }) => rolloutState !== 'COMPLETED',
-      ) || failures.some(({ owner, text }) => owner === service['serviceArn'] && ENDED.test(text));
-    return readObjects(service, 'loadBalancers')
-      .map((item) => readStringField(item['advancedConfiguration'], 'productionListenerRule'))
-      .filter((arn) => isSuspect && service['status'] === 'ACTIVE' && arn.includes(resource));
-  });
+/** A deployment that does not complete, or a person, can leave the weights wrong. */
+function findRules({ responses }: Incident, resource: string): readonly string[] {
+  return responses.services
+    .filter(({ status }) => status === 'ACTIVE')
+    .flatMap((service) => readObjects(service, 'loadBalancers'))
+    .map((item) => readStringField(item['advancedConfiguration'], 'productionListenerRule'))
+    .filter((arn) => arn.includes(resource));
 }
 
 /** A command that changes one action has to repeat the others. */

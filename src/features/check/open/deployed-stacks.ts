@@ -1,3 +1,4 @@
+import { filterObjects, toObject } from '../../../base/common/index.ts';
 // Matches the stacks of a project with those of a scenario that describes an AWS account.
 
 import { type Environment, getMember, toArray } from '../../../base/common/index.ts';
@@ -75,9 +76,16 @@ export function matchDeployedStacks(
   };
 }
 
-/** A stack with a guessed name may be deployed under another one, and hold its names itself. */
+/**
+ * A stack with a guessed name may be deployed under another one, and hold its names itself. A holder
+ * that is marked `Unrelated` cannot belong to it.
+ */
 export function omitTakenNames({ world: { taken, ...world }, ...scenario }: Scenario): Scenario {
-  return { ...scenario, world };
+  const unrelated = Object.entries(toObject(getMember(taken, 'resources')))
+    .map(([type, all]) => [type, filterObjects(all).filter(({ Unrelated }) => Unrelated)] as const)
+    .filter(([, holders]) => holders.length > 0);
+  const kept = unrelated.length > 0 && { taken: { resources: Object.fromEntries(unrelated) } };
+  return { ...scenario, world: { ...world, ...kept } };
 }
 
 /** Only a stack in `ROLLBACK_COMPLETE` depends on the tool that deploys it. */

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
 import { explainEvidence } from '../../../../src/features/index.ts';
 import { createTempDir } from '../../../support/command.ts';
-import { ROOT } from '../../../support/root.ts';
+import { listGuideErrors } from '../../../support/known-messages.ts';
 
 const BREAKER = `Resource handler returned message: "Error occurred during operation 'ECS Deployment Circuit Breaker was triggered'." (RequestToken: 0a1b, HandlerErrorCode: GeneralServiceException)`;
 const UNHEALTHY =
@@ -194,10 +194,7 @@ test('a known cause in one file does not quote the environment value of another'
 });
 
 test('each error of the ECS guide gets specific advice, or the command that finds its cause', async (t) => {
-  const lines = readFileSync(join(ROOT, 'test/unit/features/explain/guide-errors.txt'), 'utf8')
-    .trim()
-    .split(/\r?\n/);
-  for (const line of lines) {
+  for (const line of listGuideErrors()) {
     const answer = await explain(t, line);
     assert.match(answer, /^found |aws ecs describe-|Set Target/, line);
     assert.doesNotMatch(answer, /Correct what the message names, and/, line);
