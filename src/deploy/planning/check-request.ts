@@ -235,7 +235,6 @@ function compileRequest(
     if (
       !noEcho &&
       !hasPendingToken(shown) &&
-      Object.hasOwn(target.parameters, name) &&
       model.origins?.inputs[`parameter ${name}`]?.kind !== 'invented'
     )
       noteUpdateRead(world, `parameter ${name} of ${stackName}`, shown);

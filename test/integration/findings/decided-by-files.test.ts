@@ -31,10 +31,14 @@ const toRole = (Service: string, Statement: object[]) => ({
   },
 });
 
+function findResource(resources, type: string) {
+  const id = Object.keys(resources).find((one) => resources[one].Type === type) ?? '';
+  return [id, resources[id]];
+}
+
 function withRole(Statement: object[], container: object = {}) {
-  const resources: any = createServiceResources();
-  const [id, task] =
-    Object.entries<any>(resources).find(([, one]) => one.Type.endsWith('TaskDefinition')) ?? [];
+  const resources = createServiceResources();
+  const [id, task] = findResource(resources, 'AWS::ECS::TaskDefinition');
   task.Properties.ExecutionRoleArn = { 'Fn::GetAtt': ['Role', 'Arn'] };
   Object.assign(task.Properties.ContainerDefinitions[0], container);
   return { id, resources: { ...resources, Role: toRole('ecs-tasks.amazonaws.com', Statement) } };
@@ -54,6 +58,19 @@ test('user data is limited to 16,384 bytes before it is encoded', (t) => {
       const found = deploy(t, { 'root.json': { Resources: { Host: { Type, Properties } } } });
       assert.deepEqual(found, size > 16_384 ? ['error SERVICE-REQUEST Host'] : []);
     }
+  }
+});
+
+test('a secret in user data counts as empty', (t) => {
+  for (const size of [16_384, 16_385]) {
+    const UserData = { 'Fn::Base64': { 'Fn::Sub': `${'#'.repeat(size)}\${Password}` } };
+    const Host = {
+      Type: 'AWS::EC2::LaunchTemplate',
+      Properties: { LaunchTemplateData: { ImageId: 'ami-0aa10aa1', UserData } },
+    };
+    const Parameters = { Password: { Type: 'String', NoEcho: true, Default: 'Zq9-secret' } };
+    const found = deploy(t, { 'root.json': { Parameters, Resources: { Host } } });
+    assert.deepEqual(found, size > 16_384 ? ['error SERVICE-REQUEST Host'] : []);
   }
 });
 
@@ -125,9 +142,8 @@ test('a custom resource that runs a task must pass its roles', (t) => {
 
 test('a replacement must start with the minimum of its scaling', (t) => {
   const toVersion = (ServiceName: string, DesiredCount?: number) => {
-    const resources: any = createServiceResources();
-    const [id, service] =
-      Object.entries<any>(resources).find(([, one]) => one.Type === 'AWS::ECS::Service') ?? [];
+    const resources = createServiceResources();
+    const [id, service] = findResource(resources, 'AWS::ECS::Service');
     Object.assign(service.Properties, { ServiceName, DesiredCount });
     const ResourceId = { 'Fn::Sub': `service/\${Cluster}/\${${id}.Name}` };
     const Properties = {

@@ -147,6 +147,16 @@ describe('a base whose update failed', () => {
       assert.deepEqual(lossy.codes, ['DATA-LOSS']);
     });
 
+  test('has not yet lost the data that its repair loses', (t) => {
+    const valid = { ...BAD_QUEUE, Properties: { FifoQueue: true, QueueName: 'plain.fifo' } };
+    for (const Orders of [toTable('other'), undefined, toTable('id')]) {
+      const history = [toVersion({}), toVersion({ Orders, Queue: BAD_QUEUE })];
+      const { codes } = check(t, history, toVersion({ Orders, Queue: valid }));
+      const isKept = Orders?.Properties.KeySchema[0]?.AttributeName === 'id';
+      assert.deepEqual(codes, isKept ? [] : ['DATA-LOSS']);
+    }
+  });
+
   const toDatabase = (EngineVersion: string, DBName: string) => ({
     Database: {
       Type: 'AWS::RDS::DBInstance',
@@ -174,6 +184,22 @@ describe('a base whose update failed', () => {
     const history = [toVersion({}), toVersion(failed, config)];
     assert.equal(check(t, history, toVersion({ ...repair, Queue: valid }, config)).code, 1);
   });
+});
+
+test('a first default of a parameter is no difference, but a changed expression is', (t) => {
+  const toVersion = (Default?: string, suffix = '') => {
+    const { Type, Properties } = toTable('id');
+    const TableName = { 'Fn::Sub': `\${Table}${suffix}` };
+    const Orders = { Type, Properties: { ...Properties, TableName } };
+    return toFiles({
+      'web.json': {
+        Parameters: { Table: { Type: 'String', Default } },
+        Resources: { ...createServiceResources(), Orders },
+      },
+    });
+  };
+  assert.deepEqual(check(t, [toVersion()], toVersion('orders')).codes, []);
+  assert.deepEqual(check(t, [toVersion()], toVersion('orders', '-2')).codes, ['DATA-LOSS']);
 });
 
 test('a new environment is created, and the old one is still updated', (t) => {

@@ -2,11 +2,12 @@ import { isDeferredValue, listKnownStrings } from '../../../aws/resources/index.
 import {
   defineFailure,
   filterObjects,
+  getMember,
   type JsonObject,
   type JsonValue,
   type Path,
 } from '../../../base/common/index.ts';
-import { type RuleViolation } from '../definition.ts';
+import type { RuleViolation } from '../definition.ts';
 import { readString, rejectIf } from '../generic/rules.ts';
 
 const BASE64 = /^[A-Za-z0-9+/\s]*={0,2}\s*$/;
@@ -44,12 +45,15 @@ export function validateUserDataSize(
   launch: JsonValue | undefined,
   path: Path,
 ): readonly RuleViolation[] {
-  const { length } = Buffer.from(readString(launch, 'UserData') ?? '', 'base64');
+  const data = getMember(launch, 'UserData');
+  // Text with a secret stays unencoded here. Only its other parts have a known size.
+  const known = typeof data === 'string' ? data.replace(/\{\{resolve:.*?\}\}/g, '') : '';
+  const { length } = Buffer.from(known, BASE64.test(known) ? 'base64' : 'utf8');
   return rejectIf(
     length > USER_DATA_BYTES,
     USER_DATA_TOO_LONG.create(),
     [...path, 'UserData'],
-    `The user data has ${length} bytes. Shorten the script, or let it download the rest from Amazon S3 or with cfn-init.`,
+    `The user data has ${known === data ? '' : 'at least '}${length} bytes. Shorten the script, or let it download the rest from Amazon S3 or with cfn-init.`,
   );
 }
 

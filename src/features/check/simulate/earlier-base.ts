@@ -76,7 +76,8 @@ export async function updateDeployed(change: GroupChange): Promise<Outcome> {
   const attempt = await updateValidBase(change);
   const { result, interrupted } = attempt.outcome;
   const isBlocked = result.diagnosis.some(isNewFault) && attempt.base.stacks.length > 0;
-  if (interrupted || !(isBlocked || result.base?.createdInstead)) return attempt.outcome;
+  if (interrupted) return attempt.outcome;
+  if (!(isBlocked || result.base?.createdInstead)) return findPendingLoss(attempt, change);
   const reverted = ancestors.listReverted(hasApp);
   // No replay can take the stacks with new faults further back.
   const replaced = attempt.warnings.map(({ stackName }) => stackName);
@@ -99,6 +100,23 @@ export async function updateDeployed(change: GroupChange): Promise<Outcome> {
     `${assumption}. If it does, run "git fetch --deepen=20" first. With actions/checkout, set fetch-depth: 20.`,
   );
   return { interrupted, result: { ...result, assumptions: [...result.assumptions, assumption] } };
+}
+
+/** A failed update has not yet deleted or replaced anything. Its repair does. */
+async function findPendingLoss(attempt: Attempt, change: GroupChange): Promise<Outcome> {
+  const { outcome } = attempt;
+  const { diagnosis, stacks } = outcome.result;
+  const isTouched = ({ stackName, logicalId }: FindingResult): boolean =>
+    stacks.some(
+      (one) =>
+        one.stackName === stackName && one.resources.some((it) => it.logicalId === logicalId),
+    );
+  if (!diagnosis.filter(isBaseNote).some(isTouched)) return outcome;
+  const earlier = await updateAfterReplay(attempt, change.ancestors.list(change.hasApp), change);
+  const losesData = earlier.result.diagnosis.some(
+    (one) => isNewFault(one) && one.code === 'DATA-LOSS',
+  );
+  return earlier.interrupted || losesData ? earlier : outcome;
 }
 
 /**
@@ -226,17 +244,34 @@ async function updateRolledBackBase(attempt: Attempt, change: GroupChange): Prom
       .map((one) => findOwningStack(one, change.head)),
   ];
   const commits = blocked.length > 0 ? change.ancestors.list(change.hasApp) : [];
-  const replay = (some: readonly string[]): ReturnType<typeof replayCommits> =>
-    replayCommits(some, change, (error) => isCertain(error) && !change.isAccepted(error));
   // A fault that the base was deployed with can be older than its last update.
   const hasOldFault = outcome.result.diagnosis.some(isBaseNote);
-  const last = hasOldFault || commits.length === 1 ? undefined : await replay(commits.slice(0, 1));
+  const last =
+    hasOldFault || commits.length === 1
+      ? undefined
+      : await replayCertainFailures(commits.slice(0, 1), change);
   if (last === 'interrupted') return { ...outcome, interrupted: true };
-  if (last?.failed.length === 0) return outcome;
-  const replayed = await replay(commits);
+  return last?.failed.length === 0 ? outcome : updateAfterReplay(attempt, commits, change);
+}
+
+/** Returns the outcome of the attempt unless one of the commits has rolled a stack back. */
+async function updateAfterReplay(
+  attempt: Attempt,
+  commits: readonly string[],
+  change: GroupChange,
+): Promise<Outcome> {
+  const { outcome } = attempt;
+  const replayed = await replayCertainFailures(commits, change);
   if (replayed === 'interrupted') return { ...outcome, interrupted: true };
   const failed = replayed?.failed.filter((one) => change.head.some((stack) => isAbout(one, stack)));
   return replayed && failed?.[0] ? updateBefore(attempt, { ...replayed, failed }, change) : outcome;
+}
+
+function replayCertainFailures(
+  commits: readonly string[],
+  change: GroupChange,
+): ReturnType<typeof replayCommits> {
+  return replayCommits(commits, change, (error) => isCertain(error) && !change.isAccepted(error));
 }
 
 /** AWS may still have offered what it has retired since, and a guess can be wrong. */
