@@ -53,5 +53,5 @@ export {
   requireStack as requireRemoteStack,
 } from '../account/index.ts';
 export { loadExplainResponses } from '../explain/index.ts';
-export { listNeededStacks } from '../project/linked-stacks.ts';
+export { listNeededStacks } from '../project/index.ts';
 export { runDeploy } from '../stacks/index.ts';

@@ -65,6 +65,16 @@ function createNetwork({ hasNat = true, hasGateway = true }: Shape) {
   };
 }
 
+const ALARM = {
+  Namespace: 'AWS/AppRunner',
+  MetricName: '5xxStatusResponses',
+  Statistic: 'Sum',
+  Period: 60,
+  EvaluationPeriods: 1,
+  Threshold: 1,
+  ComparisonOperator: 'GreaterThanThreshold',
+};
+
 function createService({ hasKey, isRetired, isSplit }: Shape) {
   const get = (id: string) => (isSplit ? { 'Fn::ImportValue': id } : ref(id));
   const trust = (...Service: string[]) => ({
@@ -114,15 +124,7 @@ function createService({ hasKey, isRetired, isSplit }: Shape) {
         ManageMasterUserPassword: true,
       }),
     }),
-    Errors: declare('CloudWatch::Alarm', {
-      Namespace: 'AWS/AppRunner',
-      MetricName: '5xxStatusResponses',
-      Statistic: 'Sum',
-      Period: 60,
-      EvaluationPeriods: 1,
-      Threshold: 1,
-      ComparisonOperator: 'GreaterThanThreshold',
-    }),
+    Errors: declare('CloudWatch::Alarm', ALARM),
     Web: declare(
       'AppRunner::Service',
       {
@@ -228,6 +230,23 @@ test('routes that were not checked are named last, and change no exit code', (t)
   assert.equal(code, 0);
   assert.match(stdout, /were not checked, because the decisions name other subnets[^\n]*\n$/);
   assert.equal(JSON.parse(translate('--output', 'json').stdout).routes.checked, false);
+});
+
+test('the report leaves out the alarm of another service', (t) => {
+  const project = openProject(t, {});
+  const service = createService({});
+  const Admin = { ...service.Web, Metadata: undefined };
+  const Dimensions = [{ Name: 'ServiceName', Value: 'admin' }];
+  project.write('source.json', {
+    Resources: {
+      ...createNetwork({}),
+      ...service,
+      Admin: { ...Admin, Properties: { ...Admin.Properties, ServiceName: 'admin' } },
+      AdminErrors: declare('CloudWatch::Alarm', { ...ALARM, Dimensions }),
+    },
+  });
+  project.translate('--service', 'Web');
+  assert.match(project.readReport(), /will not cover the ECS service: Errors \([\w:]+\)\./);
 });
 
 test('the report names what is tied to the service, and its removal step keeps ECS working', (t) => {

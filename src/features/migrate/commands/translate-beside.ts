@@ -69,7 +69,10 @@ export async function placeBesideSource(
   };
   const failure = await deploySource(workspace, target, path, { ...options, ...place });
   if (failure !== undefined)
-    return { model, unchecked: `the source does not deploy in the simulation (${failure})` };
+    return {
+      model,
+      unchecked: `the source does not deploy in the simulation (${failure})${model.container.secrets.length > 0 ? ', which also leaves the keys of its secrets unchecked' : ''}`,
+    };
   const [world] = loadWorlds(workspace.store);
   const resources = Object.values(world?.engine.stacks ?? {}).flatMap(({ stackName, resources }) =>
     Object.values(resources).map((one) => ({ ...one, stackName })),
@@ -144,7 +147,9 @@ async function deploySource(
       });
     const { result } = await runDeploy(workspace, { ...common, ...selection });
     if (result.stacks.every(({ status }) => status === 'CREATE_COMPLETE')) return undefined;
-    return result.diagnosis.find(({ severity }) => severity === 'error')?.code ?? result.verdict;
+    const error = result.diagnosis.find(({ severity }) => severity === 'error');
+    if (error === undefined) return result.verdict;
+    return error.logicalId ? `${error.code} at ${error.logicalId}` : error.code;
   } catch (error) {
     if (error instanceof UserError) return error.code;
     throw error;

@@ -30,6 +30,7 @@ export interface SourceStack {
 
 /** The translation has a successor for these. */
 const MOVED_TYPES = ['AWS::WAFv2::WebACLAssociation', 'Custom::CustomDomainFunction'];
+const APP_RUNNER_SIGNALS = /AWS\/AppRunner|"aws\.apprunner"|\/aws\/apprunner\//;
 
 export function readSourceStack(
   { model, template }: CompiledTemplate,
@@ -57,11 +58,14 @@ export function readSourceStack(
     const isKnown = own && !JSON.stringify(own).includes('AWS::');
     return isKnown && isLiteral(Key) && isLiteral(Value) ? { Key, Value } : [];
   });
-  const isWatcher = ({ type, properties }: ResourceModel): boolean =>
-    !MOVED_TYPES.includes(type) &&
-    !hasUrl(properties) &&
-    (listReferences(properties).some(({ logicalId }) => logicalId === service.logicalId) ||
-      /AWS\/AppRunner|"aws\.apprunner"|\/aws\/apprunner\//.test(JSON.stringify(properties)));
+  const others = resources.filter((one) => one.type === service.type && one !== service);
+  const isWatcher = (one: ResourceModel): boolean =>
+    !MOVED_TYPES.includes(one.type) &&
+    !hasUrl(one.properties) &&
+    (refersTo(one, service) ||
+      (APP_RUNNER_SIGNALS.test(JSON.stringify(one.properties)) &&
+        (hasName(one, service) ||
+          !others.some((other) => refersTo(one, other) || hasName(one, other)))));
   const path = /^(.*)\/Resource$/.exec(service.constructPath ?? '')?.[1];
   const parts = resources.flatMap(({ logicalId, constructPath }) =>
     constructPath?.startsWith(`${path}/`) && logicalId !== service.logicalId
@@ -91,6 +95,21 @@ export function readSourceStack(
       .filter(({ Key }) => !tags.some((one) => one.Key === Key))
       .map(({ Key }) => (isLiteral(Key) ? `tag ${Key}` : 'a tag')),
   };
+}
+
+function refersTo({ properties }: ResourceModel, service: ResourceModel): boolean {
+  return findLateReferences(properties).some(({ logicalId }) => logicalId === service.logicalId);
+}
+
+/** A dimension has the name as its value, and a log group has it as a part of its path. */
+function hasName({ properties }: ResourceModel, service: ResourceModel): boolean {
+  const name = service.properties['ServiceName'];
+  return (
+    isLiteral(name) &&
+    JSON.stringify(properties)
+      .split(/["/\\]/)
+      .includes(name)
+  );
 }
 
 function listLimitedGroups(

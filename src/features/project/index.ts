@@ -1,0 +1,1 @@
+export { listNeededStacks } from './linked-stacks.ts';
