@@ -57,6 +57,26 @@ test('--app receives the context from cdk.json and cdk.context.json', (t) => {
   assert.match(stderr, /"@aws-cdk\/core:failSynthOnValidationErrors":false/);
 });
 
+test("an image of the app's own directory leaves out cdk.out", (t) => {
+  const folder = createTempDir(t);
+  const library = JSON.stringify(join(ROOT, 'node_modules/aws-cdk-lib'));
+  const app = `const cdk = require(${library});
+const stack = new cdk.Stack(new cdk.App(), 'Web');
+new cdk.aws_ecr_assets.DockerImageAsset(stack, 'Image', { directory: '.' });
+new cdk.aws_sns.Topic(stack, 'Topic');`;
+  writeFileSync(join(folder, 'app.js'), app);
+  writeFileSync(join(folder, 'Dockerfile'), 'FROM scratch\n');
+  writeFileSync(join(folder, 'cdk.json'), '{"app": "app.js"}');
+  assert.equal(spawnCliJson(['deploy', '.'], folder).result.verdict, 'stable');
+});
+
+test('an app that changes its directory still writes to cdk.out', (t) => {
+  const folder = createTempDir(t);
+  const app = `cd .. && "${process.execPath}" -p process.env.CDK_OUTDIR`;
+  const { stderr } = spawnCli(['deploy', '--app', app, 'cdk.out'], folder);
+  assert.match(stderr, /^.+[\\/]cdk\.out$/m);
+});
+
 test('--app runs a .js file with Node.js, as the CDK does', (t) => {
   const folder = createTempDir(t);
   writeFileSync(join(folder, 'app.js'), 'console.log("stage", process.argv[2])');

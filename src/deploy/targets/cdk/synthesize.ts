@@ -83,6 +83,8 @@ const UNSTAGED_CONTEXT: JsonObject = {
   'aws:cdk:disable-asset-staging': true,
   'aws:cdk:enable-asset-metadata': false,
 };
+const CHANGES_DIRECTORY =
+  /\b(?:cd|pushd|workspace)\s|\s(?:-[Cw]|--(?:prefix|dir|directory|cwd|filter|workspace))[\s=]/;
 const OFFLINE_VARIABLES = {
   npm_config_yes: 'false',
   npm_config_offline: 'true',
@@ -222,7 +224,7 @@ async function runApp(
     // Otherwise ts-node loads an outdated compiled file that is beside its source.
     ...(options.line !== undefined && { TS_NODE_PREFER_TS_EXTS: 'true' }),
     [SKIP_PLUGIN_VARIABLE]: 'true',
-    CDK_OUTDIR: resolve(output),
+    CDK_OUTDIR: formatOutputPath(command, settings),
     CDK_DEFAULT_ACCOUNT: environment.accountId,
     CDK_DEFAULT_REGION: environment.region,
     ...context,
@@ -245,6 +247,16 @@ async function runApp(
   throw new UserError('InvalidAssembly', `${subject} wrote no cloud assembly`, {
     hint: 'Check that the app calls app.synth(), and does not set its own outdir.',
   });
+}
+
+/**
+ * The CDK keeps its output out of an image asset only if the path is relative, as that of the CDK CLI
+ * is. Otherwise, an image of the app's own directory is copied into itself.
+ */
+function formatOutputPath(command: string, { directory, output }: CdkSettings): string {
+  const path = relative(directory, output);
+  const isInside = path !== '' && !path.startsWith('..');
+  return isInside && !CHANGES_DIRECTORY.test(command) ? path : resolve(output);
 }
 
 /** Context that is too large for a variable goes into a private temporary file. */
