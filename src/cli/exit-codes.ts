@@ -13,7 +13,7 @@ export const EXIT_CODES: Readonly<Record<Verdict, number>> = {
 /** `--fail-on warning` found warnings in a stable result. */
 export const EXIT_WARNINGS = 6;
 /** The stacks pass, but the smoke test does not. */
-const EXIT_TEST_FAILED = 7;
+export const EXIT_TEST_FAILED = 7;
 /** The command line, a file or the state is invalid. Nothing was changed. */
 export const EXIT_INVALID = 2;
 /** `diff --fail` found changes, or `delete --dry-run --fail` found resources to destroy. */

@@ -30,7 +30,8 @@ export function translateForeignOptions(
   const [command = '', ...rest] = argv;
   // Beside a target, the option of `delete` names the stack of a dry run.
   const isOwnOption =
-    command === 'delete' && (rest.includes('--dry-run') || !rest[0]?.startsWith('--stack-name'));
+    command === 'delete' &&
+    (rest.includes('--dry-run') ? hasTarget(rest) : !rest[0]?.startsWith('--stack-name'));
   if (TAKES_STACK.test(command) && !isOwnOption)
     return argv.flatMap((word) =>
       word === '--stack-name' ? [] : word.replace(/^--stack-name=/, ''),
@@ -112,4 +113,12 @@ function validateFormat(format: string): string {
 
 function reject(option: string, hint: string): UserError {
   return new UserError('InvalidOption', `${option} is not supported`, { hint });
+}
+
+/** Whether a word is neither an option nor the value of one. */
+function hasTarget(words: readonly string[]): boolean {
+  const takesValue = (word = ''): boolean =>
+    word.startsWith('-') &&
+    !/=|^(?:--dry-run|--fail|--volumes|--invent|--verbose|--quiet|-q)$/.test(word);
+  return words.some((word, at) => !word.startsWith('-') && !takesValue(words[at - 1]));
 }

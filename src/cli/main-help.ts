@@ -1,9 +1,9 @@
 /** The arguments and summary of every command. */
 export const COMMANDS = {
   check: ['[paths...]', "Find a project's stacks and simulate them"],
-  deploy: ['[target] [stacks...]', 'Create or update stacks and wait for the result'],
+  deploy: ['[target] [stacks...]', 'Run a stack on this machine, simulated or in Docker'],
   delete: ['<stacks...>', 'Delete stacks and their resources'],
-  stop: ['[stacks...]', 'Stop the containers of stacks, and keep their data'],
+  stop: ['[stacks...]', 'Remove the containers of stacks, and keep their data'],
   rollback: ['[stack]', 'Roll back a stack that failed with --disable-rollback'],
   'continue-rollback': ['[stack]', 'Continue a failed update rollback'],
   'restore-data': [
@@ -66,8 +66,8 @@ export function formatMainHelp(isShort = false): string {
   );
   return `Usage: overcast-cfn <command> [options]
 
-Deploy a CloudFormation template or CDK app locally to find out whether its ECS
-services stabilize, and if not, why.
+Run a CloudFormation template or CDK app on this machine, in Docker or in a
+simulation, to find out whether its ECS services stabilize, and if not, why.
 
 ${groups.join('\n\n')}
 
@@ -76,7 +76,7 @@ Options:
   -h, --help     Show help, also for a command. --help has everything
 
 Examples:
-  overcast-cfn deploy stack.yml --invent
+  overcast-cfn deploy stack.yml --runtime docker --invent --test ./smoke.sh
   overcast-cfn check cdk.out
   overcast-cfn explain events.txt
 ${isShort ? '' : EXIT_CODES}`;
@@ -91,6 +91,8 @@ Exit codes:
   4    reverted: The stack succeeded, but runs another version
   5    undetermined: Inconclusive or, with --strict, something was not checked
   6    Stable, but with warnings (--strict, --fail-on warning, or an outage)
+  7    Stable, but the test of --test failed
   70   Internal error in overcast-cfn
+  125  The container of run did not start. Otherwise, run has its exit code
   130  Interrupted
 `;

@@ -5,6 +5,7 @@ import { EXIT_INTERNAL_ERROR, EXIT_INVALID } from './exit-codes.ts';
 import { translateForeignOptions } from './foreign-options.ts';
 import { guardTerminal } from './guarded-terminal.ts';
 import { formatInternalError } from './internal-error.ts';
+import { COMMANDS } from './main-help.ts';
 import { createProgram } from './program.ts';
 import { shortenHelp } from './short-help.ts';
 import { rejectStrayValues } from './stray-values.ts';
@@ -23,6 +24,11 @@ export async function runCli(
     exitCode = code;
   };
   try {
+    const [verb = ''] = typed;
+    const hint =
+      verb in COMMANDS ? undefined : (await import('./other-verbs.ts')).describeOtherVerb(verb);
+    if (hint !== undefined)
+      throw new UserError('InvalidOption', `unknown command '${verb}'`, { hint });
     const argv = translateForeignOptions(typed, (text) => terminal.stderr.write(`note: ${text}\n`));
     const program = await loadProgram({ argv, terminal, ...loaders, setExitCode });
     if (argv.includes('-h')) for (const command of program.commands) shortenHelp(command);

@@ -15,6 +15,7 @@ const COMMON_OPTIONS: { readonly [command: string]: readonly string[] } = {
   deploy: [
     ...TEMPLATE,
     '--runtime',
+    '--test',
     '--image',
     '--ephemeral',
     '--base',

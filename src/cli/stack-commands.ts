@@ -70,7 +70,7 @@ Exit codes:
 export function addDeployCommand(program: Command, context: CliContext): void {
   const command = program
     .command('deploy')
-    .description('Create or update stacks, wait for them to stabilize, and diagnose failures.')
+    .description('Run stacks on this machine, simulated or in Docker, and diagnose failures.')
     .argument('[target]', TARGET)
     .argument('[stacks...]', STACKS)
     .addHelpText('after', DEPLOY_EXAMPLES)

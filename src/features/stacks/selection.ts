@@ -87,6 +87,6 @@ export function validateContainer(
 
 export function createSimulatedError(command: string, name: string): UserError {
   return new UserError('NotAvailable', `${command} needs containers, but ${name} is simulated`, {
-    hint: 'Delete the stack, and deploy it again with --runtime docker.',
+    hint: 'Deploy the stack again with --runtime docker, which moves it to Docker.',
   });
 }
