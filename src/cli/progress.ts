@@ -3,6 +3,7 @@ import type { Progress } from '../features/index.ts';
 import {
   formatEventLine,
   isFailureEvent,
+  isMilestone,
   renderTreeFrame,
   sanitizeText,
 } from '../output/render/index.ts';
@@ -11,8 +12,6 @@ import { localizeCommands } from './invocation.ts';
 import { createLiveTree, type LiveTree } from './live-tree.ts';
 import { createSignalHandlers, type SignalPolicy } from './signals.ts';
 import { detectColorLevel, type Terminal } from './terminal.ts';
-
-type RecordedEvents = Parameters<NonNullable<Progress['recorded']>>[0];
 
 export type DisplayedProgress = Progress & Required<Omit<Progress, 'recorded' | 'step'>>;
 
@@ -94,16 +93,18 @@ function printAbove(tree: LiveTree | undefined, { stderr }: Terminal, text: stri
 /** Writes events as JSON lines to stdout and as text to stderr, depending on the flags. */
 function createEventPrinter(
   mode: ProgressMode,
-  { output }: ProgressFlags,
+  { output, progress }: ProgressFlags,
   { stdout, stderr, env }: Terminal,
-): (recorded: RecordedEvents, hasMultipleStacks: boolean) => void {
+): NonNullable<Progress['recorded']> {
   const color = detectColorLevel(stderr, env);
   let sinceMs: EpochMs | undefined;
-  return (recorded, namesStacks) => {
+  return (recorded, namesStacks, hasContainers) => {
+    const isShort = progress === 'auto' && hasContainers;
     for (const event of recorded) {
       sinceMs ??= event.atMs;
       if (output === 'jsonl') stdout.write(`${JSON.stringify(event)}\n`);
       if (mode !== 'events' && !(mode === 'errors' && isFailureEvent(event))) continue;
+      if (isShort && !isMilestone(event)) continue;
       const line = formatEventLine(event, { sinceMs, color, namesStacks });
       if (line !== undefined) stderr.write(`${line}\n`);
     }

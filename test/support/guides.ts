@@ -12,6 +12,7 @@ export const GUIDE_TESTS = {
   databases: 'test/docker/shop.test.ts',
   docker: 'test/docker/shop.test.ts',
   editors: 'test/editors/neovim.test.ts',
+  'first-project': 'test/docker/first-use.test.ts',
   'front-ends': 'test/docker/front-ends.test.ts',
   kubernetes: 'test/kubernetes/commands.test.ts',
   'load-balancers': 'test/docker/shop.test.ts',

@@ -1,12 +1,13 @@
 // Says what became of the containers that do not keep a service running.
 
 import { findTaskDefinition } from '../../aws/ecs/index.ts';
-import { toEnvironmentKey } from '../../base/common/index.ts';
+import { type LocalSettings, toEnvironmentKey } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { formatStateCommand } from '../../base/host/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { listStackTree } from '../../cloudformation/engine/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
+import { findPreStartDefinition } from '../../runtime/loop/pre-start-tasks.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { createEcsContext, isUndeleted } from '../../runtime/world/index.ts';
 import { listStatedRuns } from '../handlers/stated-runs.ts';
@@ -22,7 +23,7 @@ const COMMANDS_SHOWN = 3;
 
 export function addJobFindings(
   outcome: StackOutcome,
-  { tx, request }: DeployContext,
+  { tx, request, known }: DeployContext,
 ): readonly Finding[] {
   const { world, findings } = outcome;
   const root = isRealTime(world) && (outcome.ended?.stack ?? getLiveStack(outcome));
@@ -51,7 +52,7 @@ export function addJobFindings(
     return canRun
       ? [
           ...diagnoseStatedTasks(world, stack, formatCommand),
-          ...describeUnstarted(world, stack, formatCommand),
+          ...describeUnstarted(world, stack, known.local, formatCommand),
         ]
       : diagnoseStatedTasks(world, stack);
   });
@@ -80,9 +81,14 @@ export function listUsedDefinitions(world: World, stack: Stack): readonly unknow
 function describeUnstarted(
   world: World,
   stack: Stack,
+  local: LocalSettings | undefined,
   formatCommand: (logicalId: string) => string,
 ): readonly Finding[] {
-  const used = listUsedDefinitions(world, stack);
+  const env = toEnvironmentKey(stack.place);
+  const preStart = (local?.needs ?? []).flatMap(({ kind, resource }) =>
+    kind === 'task' ? findPreStartDefinition(world, env, resource, local)?.definition.arn : [],
+  );
+  const used = [...listUsedDefinitions(world, stack), ...preStart];
   const ids = Object.values(stack.resources)
     .filter(isUndeleted)
     .filter((one) =>

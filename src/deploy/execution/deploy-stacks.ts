@@ -6,6 +6,7 @@ import {
   buildUnchangedResult,
   buildUndeployedResult,
   type SkippedStack,
+  type StackResult,
 } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { getServicePath } from '../../runtime/loop/known-images.ts';
@@ -255,6 +256,7 @@ async function executePlan(
     // An update waits only for the services that it changes.
     const isResumed = step === 'update' && isStackStopped(world, existing);
     const plan = { ...toCreateRequest(planned, request), type, settings, assumptions, changes };
+    const before = world.kind === 'docker' && step === 'update' && { ...existing?.outputs };
     const ended = await runner.run(
       session,
       { type: 'deploy', plan, source: compiled },
@@ -284,13 +286,14 @@ async function executePlan(
       ended.result.verdict === 'stable' &&
       !isAborted(runner) &&
       (isResumed || (await isOutdated()));
-    if (!mustSettle) return { ...ended, ...common, ended };
+    const own = before ? markUnchangedOutputs(ended.result, before) : ended.result;
+    if (!mustSettle) return { ...ended, ...common, ended, result: own };
     const { result, findings } = await runner.settle(session, ended.stack, seed);
     return {
       ...ended,
       ...common,
       ended,
-      result: addForcedDeployments(ended.result, result),
+      result: addForcedDeployments(own, result),
       findings: [...ended.findings, ...findings],
       assumptions: [...ended.assumptions, ...listScaleAssumptions(world, ended.stack)],
     };
@@ -312,6 +315,12 @@ async function executePlan(
     findings: [...(settled?.findings ?? []), ...review.findings],
     assumptions: [...assumptions, ...(settled?.assumptions ?? []), ...review.assumptions],
   };
+}
+
+function markUnchangedOutputs(result: StackResult, before: StackResult['outputs']): StackResult {
+  const { outputs } = result;
+  const unchangedOutputs = Object.keys(outputs).filter((name) => outputs[name] === before[name]);
+  return { ...result, unchangedOutputs };
 }
 
 function listIgnoredFunctions(

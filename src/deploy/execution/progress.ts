@@ -27,7 +27,11 @@ export function createProgressReporter(
     if (entries.length === reported) return;
     const added = entries.slice(reported);
     hasOtherStacks ||= listUpdatedStackIds(added).length > 0;
-    recorded?.(maskNoEchoDeep(added), hasManyStacks || hasOtherStacks || stacks.length > 1);
+    recorded?.(
+      maskNoEchoDeep(added),
+      hasManyStacks || hasOtherStacks || stacks.length > 1,
+      world.kind === 'docker',
+    );
     reported = entries.length;
     if (stacks.length > 0) view?.(() => maskNoEchoDeep(toProgressView(world, stacks)));
   };

@@ -68,7 +68,7 @@ function maskProgress(request: Progress, find: () => Secrets): Progress {
   return {
     ...(note && { note: (text) => request.note?.(maskData(text, find())) }),
     ...(recorded && {
-      recorded: (events, isOfMany) => request.recorded?.(maskData(events, find()), isOfMany),
+      recorded: (events, ...rest) => request.recorded?.(maskData(events, find()), ...rest),
     }),
     ...(view && { view: (snapshot) => request.view?.(() => maskData(snapshot(), find())) }),
   };

@@ -69,6 +69,18 @@ export function isFailureEvent(event: RecordedEvent): boolean {
   }
 }
 
+/** Selects what a run with containers shows by default: failures, steady services and finished stacks. */
+export function isMilestone(event: RecordedEvent): boolean {
+  if (event.type === 'stack') return !event.status.endsWith('_IN_PROGRESS');
+  if (event.type === 'ecs-service' && event.kind === 'steady-state') return true;
+  if (event.type === 'ecs-task-stopped' && event.service === null)
+    return isFailedStop(event) && event.essentialExit?.exitCode !== 0;
+  // The first failure cancels the other resources.
+  const isCancelled =
+    event.type === 'stack-resource' && / cancelled$/.test(event.statusReason ?? '');
+  return !isCancelled && (event.type === 'retries-skipped' || isFailureEvent(event));
+}
+
 function describeEvent(
   event: RecordedEvent,
   paint: Paint,

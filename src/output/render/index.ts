@@ -10,7 +10,7 @@ export { renderDeletion } from './deletion-text.ts';
 export { renderDoctorChecks } from './doctor-text.ts';
 export { formatEditorFinding, formatEditorVerdict } from './editor-text.ts';
 export { renderError } from './error-text.ts';
-export { formatEventLine, isFailureEvent } from './event-line.ts';
+export { formatEventLine, isFailureEvent, isMilestone } from './event-line.ts';
 export { formatFix, renderAppliedFix, summarizeFix } from './fix-text.ts';
 export { renderDetails, renderListing, renderLogLine, renderLogs } from './listing-text.ts';
 export type { ColorLevel } from './paint.ts';

@@ -3,6 +3,7 @@ import type { FindingResult, ResultDocument, ServiceResult, StackResult } from '
 import { getCombinedVerdict } from '../result/index.ts';
 import { renderListeners, renderOutputs, renderUrls } from './address-text.ts';
 import { formatAppRunnerSummary } from './apprunner-text.ts';
+import { isUneventful, omitRepetitions } from './brief-stacks.ts';
 import { renderLimits } from './check/limits.ts';
 import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
 import { renderDatabases, renderInbox } from './database-text.ts';
@@ -31,6 +32,7 @@ import { renderStoppedTasks } from './stopped-tasks.ts';
 import { describeSuppression } from './suppression-text.ts';
 import { fitColumns, joinToWidth, pluralize, sanitizeText, wrapText } from './text.ts';
 import {
+  colorStackVerdict,
   explainVerdict,
   formatStackHeading,
   formatTotals,
@@ -47,7 +49,7 @@ const GENERIC_CODES = ['RESOURCE-FAILED', 'SERVICE-NOT-STABLE'];
 
 /** Renders the problems, the state of the services, what was not checked, the next step, and last the verdict. */
 export function renderResult(document: ResultDocument, options: TextOptions): string {
-  const result = options.verbose ? document : omitSimulatedIds(document);
+  const result = options.verbose ? document : omitRepetitions(omitSimulatedIds(document));
   const { fragment } = result;
   return fitScreen(result, options, (fitted) =>
     fragment
@@ -62,13 +64,12 @@ function renderLines(result: ResultDocument, options: TextOptions): string[] {
     (a, b) => Number(isCollateral(a)) - Number(isCollateral(b)),
   );
   const urls = renderUrls(result.stacks, createRenderContext(options, null));
-  const blocks = ordered.map((stack) => [
-    ...(needsTotals(result) ? renderHeading(stack, result, options) : []),
-    ...renderStack(stack, result, options),
-  ]);
   const lines = [
     ...(result.verdict === 'stable' ? urls : []),
-    ...joinBlocks([...blocks, ...renderSkippedStacks(result, options)]),
+    ...joinBlocks([
+      ...renderStacks(ordered, result, options),
+      ...renderSkippedStacks(result, options),
+    ]),
     ...(result.verdict === 'stable' ? [] : urls),
     ...renderFindings(listUnassignedFindings(result), createRenderContext(options, null)),
     ...renderSuppression(result, options),
@@ -77,6 +78,27 @@ function renderLines(result: ResultDocument, options: TextOptions): string[] {
     ...renderSetupStep(result.setup, options.width),
   ];
   return [...lines, '', ...renderVerdict(result, options, lines.length >= SCREEN_ROWS)];
+}
+
+/** Stacks that have nothing to show share a line. */
+function renderStacks(
+  stacks: readonly StackResult[],
+  result: ResultDocument,
+  options: TextOptions,
+): string[][] {
+  const parts = stacks.map((stack) => ({ stack, body: renderStack(stack, result, options) }));
+  if (!needsTotals(result)) return parts.map(({ body }) => body);
+  const quiet = parts.filter(
+    ({ stack, body }) => !options.verbose && isUneventful(stack, result, body),
+  );
+  const shared = quiet.length > 1 ? quiet : [];
+  const blocks = parts
+    .filter((part) => !shared.includes(part))
+    .map(({ stack, body }) => [...renderHeading(stack, result, options), ...body]);
+  if (shared[0] === undefined) return blocks;
+  const verdict = colorStackVerdict(shared[0].stack, createPaint(options.color));
+  const names = shared.map(({ stack }) => stack.stackName).join(', ');
+  return [...blocks, joinToWidth([verdict, ...wrapText(names, 0, options.width)], options.width)];
 }
 
 /** After a long result of several stacks, it also says where the first error is. */

@@ -191,9 +191,18 @@ function summarizeConditions(
   if (predictions.some(({ pauses }) => pauses)) steps.add('continue a paused deployment');
   const risks = new Set(predictions.flatMap(({ risks = [] }) => risks));
   for (const { code } of manual) risks.delete(code);
+  // These faults do not stop the stack, so they are no condition of its verdict.
+  const outages = (['running', 'next'] as const).flatMap((kind) => {
+    const codes = own
+      .filter((one) => one.severity === 'warning' && one.stopsTasks === kind)
+      .flatMap(({ code }) => (risks.delete(code) ? code : []));
+    const effect = kind === 'running' ? 'its tasks fail' : 'its next task may not start';
+    return codes.length > 0 ? `the stack completes, but ${effect} (${codes.join(', ')})` : [];
+  });
   const needed = steps.size === 1 ? 'a manual step' : 'manual steps';
   return [
     ...(steps.size > 0 ? [`needs ${needed} (${[...steps].join(', ')})`] : []),
+    ...outages,
     ...(risks.size > 0 ? [`unless ${[...risks].join(' or ')} applies on AWS`] : []),
   ];
 }

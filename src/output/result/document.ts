@@ -211,6 +211,8 @@ export interface StackResult {
   readonly duration: string | null;
   readonly outputs: { readonly [name: string]: string };
   readonly exports: { readonly [name: string]: string };
+  /** The outputs that an update in Docker has left as they were. Absent if nothing changed. */
+  readonly unchangedOutputs?: readonly string[];
   /** The load balancer listeners that answer on this machine. Absent if there are none. */
   readonly listeners?: readonly ListenerResult[];
   /** The databases and caches that run locally for the stack. Absent if there are none. */

@@ -7,7 +7,7 @@ export interface Progress {
   /** @internal Replaces `note` for the messages that only say which step is running. */
   step?(text: string): void;
   /** Receives new events in order. `isOfMany` is true if the command has several stacks. */
-  recorded?(events: readonly RecordedEvent[], isOfMany: boolean): void;
+  recorded?(events: readonly RecordedEvent[], isOfMany: boolean, hasContainers?: boolean): void;
   /** Called after new events, with a function that returns the current status. */
   view?(snapshot: () => ProgressView): void;
   /** Receives each line of container output if `follow` is set. */

@@ -40,7 +40,12 @@ export function markFirstCreation(
       ? ''
       : ' To check an existing stack, add --base with its deployed version.';
   return reports.map((report: StackReport & Partial<Pick<StackOutcome, 'settings'>>) => {
-    const { operation } = report.result;
+    const { operation, forcedDeployments = [] } = report.result;
+    // A new build leaves the template as it is, so the review of the stack repeats its creation.
+    if (operation === 'UPDATE' && forcedDeployments.length > 0 && report.result.changes === 0) {
+      const isPast = (one: Finding): boolean => !isErrorFinding(one) && !!findCreationFault(one);
+      return { ...report, findings: report.findings.filter((one) => !isPast(one)) };
+    }
     if (operation !== null && operation !== 'CREATE')
       return isReplay ? { ...report, findings: report.findings.map(markRetired) } : report;
     const first = report.findings.find((one) => isErrorFinding(one) && canWaive(one));

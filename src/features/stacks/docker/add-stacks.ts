@@ -144,9 +144,10 @@ async function addLinkedStacks(
   const stacks = (hasOthers ? followSavedStacks(context, world, added, linked) : added).map(
     (one) => ({ ...one, ...(buildSources && { buildSources }) }),
   );
-  for (const { stackName, template } of stacks.slice(0, -1))
+  const names = stacks.slice(0, -1).map((one) => `${one.stackName} (${one.template.file})`);
+  if (names.length > 0)
     request.note?.(
-      `Also deploying stack ${stackName} (${template.file}), which ${target.stackName} needs`,
+      `Also deploying ${names.length > 1 ? 'stacks' : 'stack'} ${names.join(', ')}, which ${target.stackName} needs`,
     );
   return hasOthers ? warnOfChangedStacks(context, world, stacks) : stacks;
 }

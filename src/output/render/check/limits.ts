@@ -1,8 +1,8 @@
 // Says briefly what a check did not cover, guessed or assumed.
 
 import { OPEN_FILES_ASSUMPTION } from '../../../base/common/index.ts';
-import type { ProjectChoiceResult, ResultDocument } from '../../result/index.ts';
-import { isNewError } from '../../result/index.ts';
+import type { AreaCoverage, ProjectChoiceResult, ResultDocument } from '../../result/index.ts';
+import { isNewError, UNCHANGED } from '../../result/index.ts';
 import { outlineAssumptions } from '../assumption-text.ts';
 import { renderList, renderNextStep } from '../footer-text.ts';
 import { describeInvestigation } from '../investigation-text.ts';
@@ -65,7 +65,7 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
         describe(({ kind, chosen }) => kind !== 'file' && chosen === null),
         count,
       ),
-      ...[describeCoverage(omitPartialRequests(result.proof)).unchecked.join('; ')].filter(Boolean),
+      ...[describeCoverage(omitRequests(result)).unchecked.join('; ')].filter(Boolean),
       ...take(
         describe(isUncertain).map((text) => `guessed: ${text}`),
         count,
@@ -101,14 +101,16 @@ function omitImpliedAssumptions(result: ResultDocument): ResultDocument {
   };
 }
 
-/** The user cannot act on a request that had only the checks of its schema. Placeholders have their own line. */
-function omitPartialRequests(proof: ResultDocument['proof']): ResultDocument['proof'] {
-  return (
-    proof && {
-      ...proof,
-      areas: proof.areas.filter(({ area, status }) => area !== 'requests' || status !== 'partial'),
-    }
-  );
+/**
+ * The user cannot act on a request that had only the checks of its schema, or on the absence of requests
+ * while containers run. Placeholders have their own line.
+ */
+function omitRequests({ proof, runtime }: ResultDocument): ResultDocument['proof'] {
+  const hasRun =
+    runtime.kind === 'docker' && proof?.areas.some(({ status }) => status !== 'unchecked');
+  const isOmitted = ({ area, status, reasons }: AreaCoverage): boolean =>
+    area === 'requests' && (status === 'partial' || (!!hasRun && `${reasons}` === UNCHANGED));
+  return proof && { ...proof, areas: proof.areas.filter((one) => !isOmitted(one)) };
 }
 
 function take(items: readonly string[], count: number, omitted = 0): string[] {

@@ -26,6 +26,6 @@ export function describeEmulatorCrash(
 ): LocalProblem {
   return {
     text: `Container ${container} ${outOfMemory ? 'ran out of memory' : 'crashed'} while this machine emulated ${platform}`,
-    hint: `An emulator can crash a sound program, and needs more memory. Pass an image for this machine with --image ${container}=<image>, or use a ${platform} machine.`,
+    hint: `CPU emulation can crash a sound program, and needs more memory. Pass an image for this machine with --image ${container}=<image>, or use a ${platform} machine.`,
   };
 }
