@@ -25,7 +25,7 @@ test('the hosted page refuses a wrong password, and returns to the local applica
     await page.waitForSelector('.error');
     await submit(pool?.password);
     await page.waitForURL(`${url}/callback?*`);
-    const { node, python } = JSON.parse(await page.innerText('pre'));
+    const { node, python } = JSON.parse((await page.textContent('pre')) ?? '');
     assert.deepEqual([node, python.email], [true, 'test@example.com']);
   }
   assert.deepEqual([...hosts], ['127.0.0.1']);

@@ -134,7 +134,7 @@ export function openSignInProject(t: TestContext) {
         headers: { 'x-amz-target': `AWSCognitoIdentityProviderService.${action}`, ...headers },
         body: JSON.stringify(input),
       });
-      return response.json() as Promise<any>;
+      return JSON.parse(await response.text());
     };
     const ClientId = pool?.clients.find(({ logicalId }) => logicalId === 'Client')?.clientId;
     const signIn = async (USERNAME = pool?.username, PASSWORD = pool?.password) => {
@@ -147,7 +147,7 @@ export function openSignInProject(t: TestContext) {
       return answer.AuthenticationResult?.AccessToken ?? answer.__type;
     };
     const url = urls?.[0]?.url;
-    const get = async (path: string) => (await fetch(url + path)).json() as Promise<any>;
+    const get = async (path: string) => JSON.parse(await (await fetch(url + path)).text());
     return { result, stderr, pool, url, ClientId, call, signIn, get };
   };
   return { cli, deploy };

@@ -63,6 +63,7 @@ const WORLD = {
   deploying_roles: {},
   missing: {},
   unchecked: [],
+  split_rules: {},
   taken: {},
   unread: {},
   rolled_back: [],
