@@ -31,7 +31,7 @@ export interface Cli {
   run(args: string, env?: Environment): Promise<CliResult>;
   json(args: string, env?: Environment): Promise<CliResult & { readonly result: ResultDocument }>;
   items(args: string): Promise<readonly JsonObject[]>;
-  /** Starts a command without waiting for it. */
+  /** Starts a command without waiting for it. It prints every event. */
   begin(args: string, env?: Environment): RunningCommand;
 }
 
@@ -82,17 +82,17 @@ export function createCli(
   variables: Environment = {},
   launcher: readonly string[] = [],
 ): Cli {
-  const begin = (args: string, env: Environment = {}) =>
+  const start = (args: string, env: Environment = {}) =>
     spawnCli(launcher, folder, predict ? args : args.replace(/^deploy\b/, 'deploy --no-predict'), {
       ...variables,
       ...env,
     });
-  const run = (args: string, env?: Environment) => begin(args, env).ended;
+  const run = (args: string, env?: Environment) => start(args, env).ended;
   return {
     folder,
     write: (name, text) => writeFileSync(join(folder, name), text),
     run,
-    begin,
+    begin: (args, env) => start(args.replace(/^(deploy|delete)\b/, '$1 --progress events'), env),
     async json(args, env) {
       const output = await run(`${args} --output json`, env);
       assert.match(output.stdout, /^\{/, output.stderr);

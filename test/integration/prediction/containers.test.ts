@@ -370,12 +370,8 @@ concurrentTest(
     const [inconclusive] = await runCommands(t, [deploys(web(serviceTemplate(image)))], {
       runtime: 'docker',
     });
-    assert.equal(inconclusive?.stacks[0]?.onAws?.verdict, 'undetermined');
-    assert(
-      inconclusive.assumptions.includes(
-        `Image ${image} starts and keeps running (it has not run locally)`,
-      ),
-    );
+    assert.equal(inconclusive?.verdict, 'undetermined');
+    assert(inconclusive.diagnosis.some(({ code }) => code === 'ONLY-HERE'));
     const cutOff = serviceTemplate(image, { resources: NO_ROUTE });
     const [fails] = await runCommands(t, [deploys(web(cutOff))], { runtime: 'docker' });
     assert.deepEqual(

@@ -3,11 +3,12 @@
 import { getTaskDefinition } from '../../../aws/ecs/index.ts';
 import { findBuiltImage } from '../../../aws/task-runtime/index.ts';
 import { toEnvironmentKey } from '../../../base/common/index.ts';
-import { type Finding, toFindingTarget } from '../../../base/findings/index.ts';
+import { type Finding, isErrorFinding, toFindingTarget } from '../../../base/findings/index.ts';
 import type { ContainerPlan } from '../../../deploy/containers/container-plan.ts';
 import { findWantedScale } from '../../../deploy/containers/scaled-services.ts';
 import { assignToTarget } from '../../../deploy/documents/template-paths.ts';
 import { findActiveService, listStackServices } from '../../../deploy/outcomes/stack-services.ts';
+import { canWaive } from '../../../deploy/pipeline/policy/first-creation.ts';
 import { type DeployContext, resolveSettings } from '../../../deploy/planning/plan-stacks.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { isSidecarName } from '../../../input/discovery/index.ts';
@@ -73,7 +74,7 @@ export async function diagnoseMissingImages(
   missing: readonly MissingImage[],
 ): Promise<readonly Finding[]> {
   const rehearsal = await rehearse(context, targets, { disableRollback: true });
-  if (rehearsal === undefined) return [];
+  if (rehearsal === undefined || hasOwnFault(rehearsal)) return [];
   const started = listStartedServices(context, rehearsal);
   return missing.flatMap(({ source, isPlaceholder, problem, hint }) => {
     const { name, image, owner, logicalId: definition } = source;
@@ -105,6 +106,13 @@ export async function diagnoseMissingImages(
     } as const;
     return assignToTarget(isPlaceholder ? [absent, placeholder] : [absent], owner);
   });
+}
+
+/** The deployment reports a fault that AWS has with any image, which outranks a local problem. */
+function hasOwnFault({ done }: Rehearsal): boolean {
+  return done
+    .flatMap(({ findings }) => findings)
+    .some((one) => isErrorFinding(one) && !canWaive(one) && one.code !== 'VALUE-INVENTED');
 }
 
 function listStartedServices({ tx, request }: DeployContext, { world, stacks }: Rehearsal) {
