@@ -2,12 +2,15 @@
 // What a base lacked is no difference, and a repair passes. A real change beside either still blocks.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { writeFiles } from '../../integration/check/sample-project.ts';
 import { createRepository, git } from '../../integration/check/sample-repository.ts';
 import { overcastJson } from '../../support/command.ts';
 import { createChooser, type Files, listNewCodes } from '../../support/generated-project.ts';
 import { toFiles } from '../../support/guessed-stacks.ts';
+import { ROOT } from '../../support/root.ts';
 import { listSeeds, SEEDS } from '../../support/seeds.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 
@@ -154,6 +157,24 @@ describe('a base whose update failed', () => {
       const { codes } = check(t, history, toVersion({ Orders, Queue: valid }));
       const isKept = Orders?.Properties.KeySchema[0]?.AttributeName === 'id';
       assert.deepEqual(codes, isKept ? [] : ['DATA-LOSS']);
+    }
+  });
+
+  test('has not yet lost data if its service hung, and the repair edits another resource', (t) => {
+    const sample = readFileSync(join(ROOT, 'templates/tutorial/web.yml'), 'utf8');
+    const toStack = (tag: string, port: string, key: string) => ({
+      'web.yml': sample
+        .replace('nginx:1.27', `nginx:${tag}`)
+        .replaceAll('8080', port)
+        .replace('Resources:\n', `$&  Notes: ${JSON.stringify(toTable(key))}\n`),
+    });
+    // Without a new image, the base's update completes, and has already replaced the table.
+    for (const [tag, expected] of [
+      ['1.28', ['DATA-LOSS']],
+      ['1.27', []],
+    ] as const) {
+      const history = [toStack('1.27', '80', 'id'), toStack(tag, '8080', 'other')];
+      assert.deepEqual(check(t, history, toStack(tag, '80', 'other')).codes, expected);
     }
   });
 

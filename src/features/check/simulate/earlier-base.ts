@@ -106,13 +106,16 @@ export async function updateDeployed(change: GroupChange): Promise<Outcome> {
 async function findPendingLoss(attempt: Attempt, change: GroupChange): Promise<Outcome> {
   const { outcome } = attempt;
   const { diagnosis, stacks } = outcome.result;
-  const isTouched = ({ stackName, logicalId }: FindingResult): boolean =>
-    stacks.some(
-      (one) =>
-        one.stackName === stackName && one.resources.some((it) => it.logicalId === logicalId),
-    );
-  if (!diagnosis.filter(isBaseNote).some(isTouched)) return outcome;
-  const earlier = await updateAfterReplay(attempt, change.ancestors.list(change.hasApp), change);
+  const faults = diagnosis.filter(isBaseNote);
+  const isChanged = faults.length > 0 && stacks.some(({ changes }) => changes > 0);
+  const commits = isChanged ? change.ancestors.list(change.hasApp) : [];
+  if (commits.length === 0) return outcome;
+  const created = await change.replay({ stacks: [], unreadable: [] }, change.head);
+  if (created.interrupted) return { ...outcome, interrupted: true };
+  const remains = ({ code, logicalId }: FindingResult): boolean =>
+    created.result.diagnosis.some((one) => one.code === code && one.logicalId === logicalId);
+  if (faults.every(remains)) return outcome;
+  const earlier = await updateAfterReplay(attempt, commits, change);
   const losesData = earlier.result.diagnosis.some(
     (one) => isNewFault(one) && one.code === 'DATA-LOSS',
   );
