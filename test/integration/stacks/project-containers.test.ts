@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { check, deploy } from '../../../src/features/index.ts';
@@ -116,5 +117,31 @@ test('deploy in a project', { concurrency: true }, async (t) => {
       );
     },
   );
-  await Promise.all([...laws, sample]);
+  const imports = t.test(
+    'an import that an edit adds gets its stack, unless one has a placeholder',
+    async (own) => {
+      for (const earlier of [[], ['outside']]) {
+        const toWeb = (names: string[]) =>
+          JSON.stringify({
+            Resources: createServiceResources({ container: { Image: 'example.com/api:1' } }),
+            Outputs: Object.fromEntries(
+              names.map((name) => [name, { Value: { 'Fn::ImportValue': name } }]),
+            ),
+          });
+        const directory = createRepository(own, {
+          'web.json': toWeb(earlier),
+          'jobs.json': JSON.stringify({
+            Resources: { Topic: { Type: 'AWS::SNS::Topic' } },
+            Outputs: { Mode: { Value: 'slow', Export: { Name: 'mode' } } },
+          }),
+        });
+        const request = { ...toRequest(directory), invent: true, predict: false };
+        await deploy(request);
+        writeFileSync(request.target, toWeb([...earlier, 'mode']));
+        const { result } = await deploy(request);
+        assert.equal(result.stacks[0]?.outputs['mode'] === 'slow', earlier.length === 0);
+      }
+    },
+  );
+  await Promise.all([...laws, sample, imports]);
 });

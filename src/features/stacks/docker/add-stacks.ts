@@ -25,7 +25,7 @@ import {
   listNeighbors,
   listStacksToMove,
 } from './needed-stacks.ts';
-import { addProjectStacks } from './project-stacks.ts';
+import { addProjectStacks, gainsImport } from './project-stacks.ts';
 import { recoverPasswords } from './shared-passwords.ts';
 
 export interface NeededStacks {
@@ -138,8 +138,13 @@ async function addLinkedStacks(
     project.local?.settings.needs[0] &&
     (await (await import('./local-needs.ts')).linkLocalNeeds(context, target, project.local));
   if (request.base !== undefined && !local) return targets;
-  const linked = local || (isNew || hasAdded ? await project.listLinkedStacks() : []);
-  const added = isNew || local ? addProjectStacks(context, target, linked, isNew) : targets;
+  const hasNewImport = !isNew && world !== undefined && gainsImport(context, world, target);
+  const linked =
+    local || (isNew || hasAdded || hasNewImport ? await project.listLinkedStacks() : []);
+  const added =
+    isNew || local || hasNewImport
+      ? addProjectStacks(context, target, linked, { isNew, hasNewImport })
+      : targets;
   const { buildSources } = target;
   const stacks = (hasOthers ? followSavedStacks(context, world, added, linked) : added).map(
     (one) => ({ ...one, ...(buildSources && { buildSources }) }),

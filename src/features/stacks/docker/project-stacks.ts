@@ -1,6 +1,6 @@
 // Takes what a new stack in Docker lacks from its project, in place of placeholders.
 
-import type { Stack } from '../../../cloudformation/engine/index.ts';
+import { findStack, type Stack } from '../../../cloudformation/engine/index.ts';
 import {
   isListedDependency,
   type LinkedTarget,
@@ -12,20 +12,24 @@ import {
   getDefault,
   hasTemplateFile,
 } from '../../../deploy/workspace/stored-parameters.ts';
-import { listNeighbors, surveyStacks } from './needed-stacks.ts';
+import { readPlaceholderTable } from '../../../input/language/index.ts';
+import type { World } from '../../../runtime/world/index.ts';
+import { listNeighbors, listTreeModels, surveyStacks } from './needed-stacks.ts';
 import { selectNoEchoValues } from './shared-passwords.ts';
+
+const IMPORTS = ['export', 'output', 'ssm'];
 
 /**
  * Returns the target after the stacks that it depends on, unless they are deployed.
  *
  * @param linked - The project's stacks, which end with that of the target
- * @param isNew - If not, the target keeps its values, and gets only the stacks that its local settings need
+ * @param isNew - If not, the target keeps its values, and gets only the stacks that its local settings or a new import need
  */
 export function addProjectStacks(
   context: DeployContext,
   target: LinkedTarget,
   linked: readonly LinkedTarget[],
-  isNew: boolean,
+  { isNew, hasNewImport }: { readonly isNew: boolean; readonly hasNewImport: boolean },
 ): readonly LinkedTarget[] {
   const own = linked.at(-1);
   if (own === undefined) return [target];
@@ -35,11 +39,7 @@ export function addProjectStacks(
   const names = new Map(
     linked.map((one) => [one.stackName, findSaved(one)?.stackName ?? one.stackName]),
   );
-  const lacksImports =
-    isNew &&
-    surveyStacks(context, [target]).some(({ inventions }) =>
-      inventions.some(({ kind }) => ['export', 'output', 'ssm'].includes(kind)),
-    );
+  const lacksImports = hasNewImport || (isNew && hasMissingImport(context, target));
   const invents = context.request.invent || target.invents === true;
   const valued = invents && isNew ? addProjectValues(target, own, lacksImports) : target;
   const sources = Object.values(valued.parameterSources ?? {}).map(({ stack }) => stack);
@@ -60,6 +60,24 @@ export function addProjectStacks(
         ...(invents && { invents }),
       });
   return stacks.map((stack) => renameSources(stack, names));
+}
+
+/**
+ * Whether an edit reads the first value that no deployed stack has. If the stack already runs with such a
+ * placeholder, the real value could replace its resources.
+ */
+export function gainsImport(context: DeployContext, world: World, target: StackTarget): boolean {
+  const stack = findStack(world.engine, target.place, target.stackName);
+  const keys =
+    stack && listTreeModels(world, stack).flatMap((one) => Object.keys(readPlaceholderTable(one)));
+  const hasPlaceholder = keys?.some((key) => IMPORTS.includes(key.split(' ')[0] ?? ''));
+  return hasPlaceholder === false && hasMissingImport(context, target);
+}
+
+function hasMissingImport(context: DeployContext, target: StackTarget): boolean {
+  return surveyStacks(context, [target]).some(({ inventions }) =>
+    inventions.some(({ kind }) => IMPORTS.includes(kind)),
+  );
 }
 
 /** The user can have deployed a template under another name than the project has for it. */
