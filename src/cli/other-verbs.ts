@@ -1,5 +1,7 @@
 // The commands of other tools, and ours for the same job. `docs/reference/other-tools.md` shows this table.
 
+import { COMMANDS } from './main-help.ts';
+
 interface Job {
   readonly purpose: string;
   /** The other tool and its verbs. */
@@ -12,9 +14,9 @@ const DEPLOY = 'deploy <target> --runtime docker --invent';
 
 export const JOBS: readonly Job[] = [
   {
-    purpose: 'build and run the application',
+    purpose: 'run the application and get its URL',
     verbs: {
-      'docker compose': ['up', 'build', 'start', 'restart', 'pull'],
+      'docker compose': ['up', 'build', 'start', 'restart', 'pull', 'port'],
       sam: ['local'],
       'aws cloudformation': ['create-stack', 'update-stack'],
       terraform: ['apply'],
@@ -66,8 +68,8 @@ export const JOBS: readonly Job[] = [
     command: 'events',
   },
   {
-    purpose: 'find the local URLs',
-    verbs: { 'docker compose': ['port'], terraform: ['output'] },
+    purpose: "see a stack's outputs",
+    verbs: { terraform: ['output'] },
     command: 'outputs',
   },
   {
@@ -108,8 +110,16 @@ export const JOBS: readonly Job[] = [
   { purpose: 'see the version', verbs: { 'docker compose': ['version'] }, command: '--version' },
 ];
 
-/** Returns the hint for a command of another tool, or undefined for any other word. */
-export function describeOtherVerb(word: string): string | undefined {
-  const job = JOBS.find(({ verbs }) => Object.values(verbs).some((list) => list.includes(word)));
-  return job && `To ${job.purpose}, run "overcast-cfn ${job.command}".`;
+const TOOLS = JOBS.flatMap(({ verbs }) => Object.keys(verbs))
+  .flatMap((tool) => tool.split(' '))
+  .filter((word) => !(word in COMMANDS));
+
+/** Returns the hint for a command of another tool, with or without the tool's name. */
+export function describeOtherVerb(words: readonly string[]): string | undefined {
+  const verb = words.find((word) => !TOOLS.includes(word)) ?? '';
+  const job = JOBS.find(({ verbs }) => Object.values(verbs).some((list) => list.includes(verb)));
+  if (job) return `To ${job.purpose}, run "overcast-cfn ${job.command}".`;
+  return verb !== words[0] && Object.hasOwn(COMMANDS, verb)
+    ? `Leave out the name of the tool: "overcast-cfn ${verb}".`
+    : undefined;
 }

@@ -24,12 +24,12 @@ export async function runCli(
     exitCode = code;
   };
   try {
-    const [verb = ''] = typed;
+    const argv = translateForeignOptions(typed, (text) => terminal.stderr.write(`note: ${text}\n`));
+    const [verb = ''] = argv;
     const hint =
-      verb in COMMANDS ? undefined : (await import('./other-verbs.ts')).describeOtherVerb(verb);
+      verb in COMMANDS ? undefined : (await import('./other-verbs.ts')).describeOtherVerb(argv);
     if (hint !== undefined)
       throw new UserError('InvalidOption', `unknown command '${verb}'`, { hint });
-    const argv = translateForeignOptions(typed, (text) => terminal.stderr.write(`note: ${text}\n`));
     const program = await loadProgram({ argv, terminal, ...loaders, setExitCode });
     if (argv.includes('-h')) for (const command of program.commands) shortenHelp(command);
     const expanded = expandVariadicOptions(argv);

@@ -112,6 +112,8 @@ test('a sound application of five stacks takes 40 rows, and an edit repeats noth
   writeFiles(folder, { 'web.yml': `${web.replace('"false"', 'never')}  Added: { Value: new }\n` });
   const updated = await run(`${deploy} --progress events`);
   assert.match(updated.text, /has started 1 tasks.*^Outputs\n {2}Added {2}new\nDatabases/ms);
+  const outputsOnly = await run(`sed -i 's/Value: new/Value: newer/' web.yml\n${deploy}`);
+  assert.match(outputsOnly.text, /^Outputs\n {2}Added {2}newer\nDatabases/m);
   assert.match((await run(`${deploy} --verbose`)).text, /^ {2}jobs +arn:/m);
 });
 

@@ -27,7 +27,7 @@ export function omitRepetitions(result: ResultDocument): ResultDocument {
 }
 
 function isUnchanged({ operation, changes, unchangedOutputs }: StackResult, name: string): boolean {
-  return operation === 'UPDATE' && (changes === 0 || unchangedOutputs?.includes(name) === true);
+  return operation === 'UPDATE' && (unchangedOutputs?.includes(name) ?? changes === 0);
 }
 
 /** Whether the name of a stack is all that its part of the result would say. */

@@ -12,11 +12,17 @@ import { ROOT } from '../../support/root.ts';
 test("another tool's verb names a command that exists, and is none itself", () => {
   for (const { verbs, command } of JOBS) {
     assert.ok(command.split(' ')[0] in COMMANDS || command === '--version', command);
-    for (const verb of Object.values(verbs).flat()) {
+    for (const [tool, verb] of Object.entries(verbs).flatMap(([name, list]) =>
+      list.map((one) => [name, one]),
+    )) {
       assert.ok(!(verb in COMMANDS), verb);
-      assert.ok(describeOtherVerb(verb)?.includes(`overcast-cfn ${command}"`), verb);
+      const prefixes =
+        tool === 'aws logs' ? [[]] : [[], tool.split(' '), tool.split(' ').slice(-1)];
+      for (const prefix of prefixes)
+        assert.ok(describeOtherVerb([...prefix, verb])?.includes(`overcast-cfn ${command}"`), verb);
     }
   }
+  assert.match(overcast(['compose', 'logs']).stderr, /"overcast-cfn logs"/);
   const { code, stderr } = overcast(['up', '-d']);
   assert.equal(code, 2);
   assert.match(stderr, /unknown command 'up'.*deploy <target> --runtime docker/s);
