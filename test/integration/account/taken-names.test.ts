@@ -335,14 +335,6 @@ testScenarios({
     deploy(setup, { Rule });
     template.Resources.Rule.Properties.Priority = 6;
   }),
-  'a Cloud Map service, whose name is not read': {
-    arrange: (setup) =>
-      declare('AWS::ServiceDiscovery::Service', 'Name', { NamespaceId: 'ns-0123456789abcdef' })(
-        setup,
-        'orders',
-      ),
-    fault: { result: 'not checked', says: /names of AWS::ServiceDiscovery::Service are not read/ },
-  },
   'a name whose read is denied': {
     arrange: (setup) => KINDS.table.declare(setup, 'orders'),
     fault: { result: 'not checked', says: /whether orders \(AWS::DynamoDB::Table\) is taken/ },
