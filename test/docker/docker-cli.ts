@@ -29,6 +29,7 @@ export interface Cli {
   readonly folder: string;
   write(name: string, text: string): void;
   run(args: string, env?: Environment): Promise<CliResult>;
+  /** Its `stderr` has every event. */
   json(args: string, env?: Environment): Promise<CliResult & { readonly result: ResultDocument }>;
   items(args: string): Promise<readonly JsonObject[]>;
   /** Starts a command without waiting for it. It prints every event. */
@@ -87,14 +88,16 @@ export function createCli(
       ...variables,
       ...env,
     });
+  const begin = (args: string, env?: Environment) =>
+    start(args.replace(/^(deploy|delete)\b/, '$1 --progress events'), env);
   const run = (args: string, env?: Environment) => start(args, env).ended;
   return {
     folder,
     write: (name, text) => writeFileSync(join(folder, name), text),
     run,
-    begin: (args, env) => start(args.replace(/^(deploy|delete)\b/, '$1 --progress events'), env),
+    begin,
     async json(args, env) {
-      const output = await run(`${args} --output json`, env);
+      const output = await begin(`${args} --output json`, env).ended;
       assert.match(output.stdout, /^\{/, output.stderr);
       return { ...output, result: JSON.parse(output.stdout) as ResultDocument };
     },
