@@ -53,7 +53,7 @@ export async function deployCallers(
           ageMs: 0,
         }));
       });
-      const context = { world, values } as BackingContext;
+      const context = { world, worlds: [world], values } as BackingContext;
       // The emulator has every value that is requested.
       const createClient = () => ({ callJson: async () => ({ Parameter: {}, Parameters: [{}] }) });
       return assignCalls(

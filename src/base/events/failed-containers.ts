@@ -54,12 +54,7 @@ export function listFailedContainers({
 export function omitEarlierTasks(view: ServiceView, { entries }: EventRecord): ServiceView {
   const sinceMs = entries[0]?.atMs ?? 0;
   const started = view.deployments.filter(({ createdAtMs }) => createdAtMs >= sinceMs);
-  // A deployment that was rolled back is left only in its tasks.
-  const isRolledBack = view.tasks.some(
-    ({ deployment, createdAtMs }) =>
-      createdAtMs >= sinceMs && !view.deployments.some(({ id }) => id === deployment),
-  );
-  if (started.length === 0 && !isRolledBack) return view;
+  if (started.length === 0) return view;
   const tasks = view.tasks.filter(
     ({ deployment, stoppingAtMs, stoppedAtMs }) =>
       started.some(({ id }) => id === deployment) ||

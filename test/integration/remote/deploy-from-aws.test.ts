@@ -192,7 +192,7 @@ const FAILURES: readonly (readonly [name: string, changes: Answers, expected: Re
   [
     'a blackhole route',
     { DescribeRouteTables: withRoutes({ ...NAT, State: 'blackhole' }) },
-    /rtb-01.+no route/,
+    /rtb-01.+is a blackhole/,
   ],
   [
     'a group without egress',
