@@ -20,6 +20,7 @@ import {
 } from '../../deploy/requests/index.ts';
 import { toBasePurpose } from '../../deploy/requests/purpose.ts';
 import { applyDrift } from '../../deploy/seeding/apply-drift.ts';
+import { fillDeferredReferences } from '../../deploy/seeding/deferred-references.ts';
 import { listRefutedFaults } from '../../deploy/seeding/running-tasks.ts';
 import { omitGivenImages } from '../../deploy/targets/base-images.ts';
 import { omitBaseParameters } from '../../deploy/targets/base-targets.ts';
@@ -225,6 +226,7 @@ function finishBase(
       delete world.continuation;
       // The update would otherwise report the failures of the base as its own.
       for (const stack of Object.values(world.engine.stacks)) delete stack.waivedFailures;
+      fillDeferredReferences(world);
       applyDrift(world, scenario);
       for (const { faults, observation } of listRefutedFaults(world, scenario)) {
         base.disproved.push(...faults);

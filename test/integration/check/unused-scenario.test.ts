@@ -126,7 +126,7 @@ function listSections({ properties = {}, additionalProperties: entry }: Schema, 
 const ACCOUNT_SECTIONS =
   `subnets vpc_cidr vpc_dns clusters image_platforms log_groups secrets secret_metadata subnet_metadata
   ssm buckets service_linked_roles importers exports resources deploying_roles missing unchecked
-  taken unread rolled_back stacks`.split(/\s+/);
+  split_rules taken unread rolled_back stacks`.split(/\s+/);
 
 const UNUSED_SCENARIO = `parameters: { UnusedParameter: 1 }
 images:

@@ -72,7 +72,14 @@ const OTHER_SECRETS = 'arn:aws:secretsmanager:us-east-1:000000000000:secret:prod
 const SECRETS = [
   ['a secret that the role may read', READ, INPUT, KEY, 'stable'],
   ['a parameter that the role may read', 'ssm:GetParameters', INPUT, INPUT, 'stable'],
-  ['a secret that a policy may or may not cover', READ, OTHER_SECRETS, KEY, 'undetermined'],
+  ['a secret under the prefix that the role may read', READ, OTHER_SECRETS, KEY, 'stable'],
+  [
+    'a secret that a policy may or may not cover',
+    READ,
+    `${OTHER_SECRETS}/a-*`,
+    KEY,
+    'undetermined',
+  ],
   ['a secret, when the role may read none', 'sqs:SendMessage', '*', KEY, 'would-hang'],
 ] as const;
 

@@ -2,7 +2,7 @@
 
 import { mkdirSync } from 'node:fs';
 import { sep } from 'node:path';
-import { type Acceptance } from '../../../base/common/index.ts';
+import type { Acceptance } from '../../../base/common/index.ts';
 import { existsSync, join, readFileSync, relative } from '../../../base/host/index.ts';
 import type { TemporaryPath } from '../../../deploy/documents/temporary-paths.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';

@@ -1,7 +1,7 @@
 // Names the placeholders that a container rejects, and the services that it needs but that do not run.
 
 import { isFailedRequest, listUnsetVariables } from '../../../base/messages/index.ts';
-import { type Stack } from '../../../cloudformation/engine/index.ts';
+import type { Stack } from '../../../cloudformation/engine/index.ts';
 import { listSignIns } from '../../../deploy/outcomes/local-sign-in.ts';
 import { listUserPools, namesPool } from '../../../runtime/backing/index.ts';
 import {
@@ -9,7 +9,7 @@ import {
   listNamedStandIns,
   readServerVariable,
 } from '../../../runtime/containers/index.ts';
-import { type World } from '../../../runtime/world/index.ts';
+import type { World } from '../../../runtime/world/index.ts';
 import type { SetupContainer } from './containers.ts';
 import { type Obstacle, type SetupFacts, selectOutput } from './obstacle.ts';
 

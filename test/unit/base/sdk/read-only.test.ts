@@ -34,6 +34,7 @@ const OPERATIONS = {
   route53: 'GetChange GetHostedZone ListHostedZones ListHostedZonesByName ListResourceRecordSets',
   s3: 'GetBucketLocation',
   secretsmanager: 'DescribeSecret GetResourcePolicy',
+  servicediscovery: 'ListNamespaces ListServices',
   ssm: 'DescribeParameters GetParameter',
   sts: 'GetCallerIdentity',
   wafv2: 'GetWebACLForResource',
