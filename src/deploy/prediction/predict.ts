@@ -83,8 +83,8 @@ function planOrder(context: DeployContext, targets: readonly StackTarget[]): rea
   return 'rejection' in plan ? [] : plan.all;
 }
 
-function toPredictedRun(
-  { worlds }: Transaction,
+export function toPredictedRun(
+  { worlds }: Pick<Transaction, 'worlds'>,
   done: readonly (StackOutcome | OperationOutcome)[],
 ): PredictedRun {
   const operations = done.flatMap((one) => ('record' in one ? one : (one.ended ?? [])));
@@ -181,7 +181,11 @@ export function addPredictions<T extends StackReport>(
   const merged = reports.map((report) => {
     const family = [report.result, ...(report.nested ?? [])];
     const withPrediction = (result: StackResult): StackResult => {
-      const match = predicted.get(toStablePath(result, family));
+      // A stack that lacks its image was not started, so it has no ID.
+      const match =
+        result.failure?.code === 'ImageNotBuilt'
+          ? results.find(({ parent, stackName }) => !parent && stackName === result.stackName)
+          : predicted.get(toStablePath(result, family));
       if (match === undefined) return result;
       names.set(match.stackName, result.stackName);
       return {

@@ -179,19 +179,19 @@ async function reportMissingImages(
     given !== undefined || builds.length > 0 || targets[0]?.imageIds?.[image] !== undefined;
   const { base, fromAws, printsEntries } = context.request;
   if (base !== undefined || fromAws || printsEntries || sources.every(isSupplied)) return [];
-  const { diagnoseMissingImages, listMissingImages } = await import('./setup/missing-images.ts');
+  const { diagnoseMissingImages, listMissingImages, predictWithImages } = await import(
+    './setup/missing-images.ts'
+  );
   missingImages.push(...(await listMissingImages(context, sources)));
   if (missingImages.length === 0) return [];
-  const findings = await diagnoseMissingImages(
-    { ...context, defaultRuntime: 'docker' },
-    targets,
-    missingImages,
-  );
-  return inContainers.all.flatMap((plan) => {
+  const inDocker = { ...context, defaultRuntime: 'docker' } as const;
+  const findings = await diagnoseMissingImages(inDocker, targets, missingImages);
+  const reports = inContainers.all.flatMap((plan) => {
     const { stackName } = plan.target;
     const own = findings.filter((one) => one.stackName === stackName);
     return own.length > 0 ? reportMissingImage(stackName, [...own, ...lintPlannedStack(plan)]) : [];
   });
+  return predictWithImages(inDocker, targets, reports);
 }
 
 /** Runs again if an image that has crashed under emulation can be built for this machine. */

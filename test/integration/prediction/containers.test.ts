@@ -372,6 +372,12 @@ concurrentTest(
     });
     assert.equal(inconclusive?.verdict, 'undetermined');
     assert(inconclusive.diagnosis.some(({ code }) => code === 'ONLY-HERE'));
+    assert.equal(inconclusive.stacks[0]?.onAws?.verdict, 'undetermined');
+    assert(
+      inconclusive.assumptions.includes(
+        `Image ${image} starts and keeps running (it has not run locally)`,
+      ),
+    );
     const cutOff = serviceTemplate(image, { resources: NO_ROUTE });
     const [fails] = await runCommands(t, [deploys(web(cutOff))], { runtime: 'docker' });
     assert.deepEqual(

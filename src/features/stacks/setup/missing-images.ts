@@ -6,10 +6,12 @@ import { toEnvironmentKey } from '../../../base/common/index.ts';
 import { type Finding, isErrorFinding, toFindingTarget } from '../../../base/findings/index.ts';
 import type { ContainerPlan } from '../../../deploy/containers/container-plan.ts';
 import { findWantedScale } from '../../../deploy/containers/scaled-services.ts';
+import type { StackReport } from '../../../deploy/documents/result-document.ts';
 import { assignToTarget } from '../../../deploy/documents/template-paths.ts';
 import { findActiveService, listStackServices } from '../../../deploy/outcomes/stack-services.ts';
 import { canWaive } from '../../../deploy/pipeline/policy/first-creation.ts';
 import { type DeployContext, resolveSettings } from '../../../deploy/planning/plan-stacks.ts';
+import { addPredictions, toPredictedRun } from '../../../deploy/prediction/predict.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { isSidecarName } from '../../../input/discovery/index.ts';
 import { hasPendingToken, isInventedImage } from '../../../input/language/index.ts';
@@ -106,6 +108,19 @@ export async function diagnoseMissingImages(
     } as const;
     return assignToTarget(isPlaceholder ? [absent, placeholder] : [absent], owner);
   });
+}
+
+/** Adds the outcome on AWS, where the images are assumed to exist and to start. */
+export async function predictWithImages(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+  reports: readonly StackReport[],
+): Promise<readonly StackReport[]> {
+  if (reports.length === 0 || !context.request.predict) return reports;
+  const request = { ...context.request, timing: 'aws' } as const;
+  const rehearsal = await rehearse({ ...context, request }, targets);
+  if (rehearsal === undefined) return reports;
+  return addPredictions(reports, toPredictedRun({ worlds: [rehearsal.world] }, rehearsal.done));
 }
 
 /** The deployment reports a fault that AWS has with any image, which outranks a local problem. */
