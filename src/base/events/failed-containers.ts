@@ -53,11 +53,16 @@ export function listFailedContainers({
 /** Tasks that stopped before the operation say nothing about a deployment that it started. */
 export function omitEarlierTasks(view: ServiceView, { entries }: EventRecord): ServiceView {
   const sinceMs = entries[0]?.atMs ?? 0;
-  const started = view.deployments.filter(({ createdAtMs }) => createdAtMs >= sinceMs);
+  const isNew = ({ createdAtMs }: { readonly createdAtMs: number }) => createdAtMs >= sinceMs;
+  // A deployment that was rolled back is left only in its tasks.
+  const rolledBack = view.tasks
+    .filter((task) => isNew(task) && !view.deployments.some(({ id }) => id === task.deployment))
+    .map(({ deployment }) => deployment);
+  const started = [...view.deployments.filter(isNew).map(({ id }) => id), ...rolledBack];
   if (started.length === 0) return view;
   const tasks = view.tasks.filter(
     ({ deployment, stoppingAtMs, stoppedAtMs }) =>
-      started.some(({ id }) => id === deployment) ||
+      started.includes(deployment) ||
       (stoppingAtMs ?? stoppedAtMs ?? Number.POSITIVE_INFINITY) > sinceMs,
   );
   return { ...view, tasks };
