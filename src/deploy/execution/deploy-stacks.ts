@@ -158,7 +158,7 @@ async function deployAfter(
     const done = await earlier.done;
     if ('result' in done && isDeployed(done.result)) continue;
     const blockedBy = earlier.target.stackName;
-    const why = `it depends on ${blockedBy}, which did not deploy successfully`;
+    const why = `it waits for ${blockedBy}, which did not deploy successfully`;
     if (!runsStage(context.request, 'skipped-stacks'))
       note?.(`Skipping stack ${stackName}: ${why}`);
     return { stackName, reason: 'dependency', blockedBy };

@@ -61,8 +61,8 @@ function explainMissingManifest(folder: string): readonly [says: string, hint: s
     ];
   }
   return [
-    'is not a cloud assembly: manifest.json is missing',
-    'Specify the output directory of `cdk synth`, usually cdk.out.',
+    'is a directory, but not a cloud assembly: manifest.json is missing',
+    'Specify a template file, or the output directory of `cdk synth`, usually cdk.out.',
   ];
 }
 

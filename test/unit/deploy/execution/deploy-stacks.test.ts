@@ -266,7 +266,7 @@ test('independent stacks deploy concurrently, and a failure skips only its depen
       ['further', 'CREATE_COMPLETE'],
     ],
   );
-  const why = 'it depends on fails, which did not deploy successfully';
+  const why = 'it waits for fails, which did not deploy successfully';
   assert.deepEqual(notes, [`Skipping stack held: ${why}`]);
   assert.deepEqual(lines, [
     '0 s slow CREATE_IN_PROGRESS',
