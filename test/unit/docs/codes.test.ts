@@ -39,20 +39,22 @@ test('data/finding-samples.json is generated from the tested cases', () => {
     assert(paragraphs.includes('Failing:') && paragraphs.includes('Corrected:'), code);
 });
 
-/** Shows a correction as a diff if both versions are one block of YAML with common lines. */
+/** Shows a correction as a diff for each file that differs, if both versions have the same files. */
 function mergeVersions(paragraphs: readonly string[]): readonly string[] {
-  const at = paragraphs.indexOf('Failing:');
-  const [, failing, corrected = ''] =
-    /^Failing:```yaml\n([^`]+)```Corrected:```yaml\n([^`]+)```$/.exec(
-      paragraphs.slice(at).join(''),
-    ) ?? [];
-  const parts = failing === undefined ? [] : diffLines(failing, corrected);
-  if (parts.every(({ added, removed }) => added || removed)) return paragraphs;
-  const lines = parts.map(({ added, removed, value }) =>
-    value.replace(/^(?=.)/gm, added ? '+' : removed ? '-' : ' '),
-  );
-  return [...paragraphs.slice(0, at), 'Correction:', `\`\`\`diff\n${lines.join('')}\`\`\``];
+  const [at, end] = [paragraphs.indexOf('Failing:'), paragraphs.indexOf('Corrected:')];
+  const [failing, corrected] = [paragraphs.slice(at + 1, end), paragraphs.slice(end + 1)];
+  if (at < 0 || failing.length !== corrected.length) return paragraphs;
+  const blocks = failing.map((block, index) => {
+    if (block === corrected[index]) return block;
+    const lines = diffLines(removeFences(block), removeFences(corrected[index])).map(
+      ({ added, removed, value }) => value.replace(/^(?=.)/gm, added ? '+' : removed ? '-' : ' '),
+    );
+    return `\`\`\`diff\n${lines.join('')}\`\`\``;
+  });
+  return [...paragraphs.slice(0, at), ...(at > 0 ? ['Correction:'] : []), ...blocks];
 }
+
+const removeFences = (block = '') => block.replace(/^```.*\n?/gm, '');
 
 test('the findings page is generated from the catalog', () => {
   const page = 'docs/reference/findings.md';

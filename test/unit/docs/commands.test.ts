@@ -56,7 +56,7 @@ for (const page of listUserPages()) {
 /** Code without the commands of other programs. */
 function ownCode(page: Page): readonly string[] {
   return findCode({ ...page, text: page.text.replace(/\/cfn-signal (.*\\\n)*.*/g, '') })
-    .flatMap((code) => code.replace(/^diff --git .*/gm, '').split(' && '))
+    .flatMap((code) => code.replace(/^diff --git .*|^[-+](?=aws )/gm, '').split(' && '))
     .filter((code) => !/^\s*- git /.test(code))
     .filter(
       (code) =>
