@@ -67,6 +67,22 @@ test('the tutorial deploys, edits, tests and stops its application', async (t) =
   }
 });
 
+test('each failed edit quotes only its own error', async (t) => {
+  const template = readFileSync(join(ROOT, 'templates/tutorial/web.yml'), 'utf8');
+  const { run } = openShell(t, {
+    'web.yml': template.replaceAll('8080', '80'),
+    Dockerfile: 'FROM python:3.13-slim\nCOPY start.sh .\nCMD ["sh", "start.sh"]\n',
+    'start.sh': 'exec python -m http.server 80\n',
+  });
+  const deploy = 'overcast-cfn deploy web.yml --runtime docker --dockerfile web=Dockerfile';
+  assert.equal((await run(deploy)).code, 0);
+  for (const word of ['first', 'second']) {
+    const { code, text } = await run(`echo 'echo Error: ${word}; exit 1' >start.sh\n${deploy}`);
+    assert.equal(code, 1, text);
+    assert.deepEqual([...new Set(text.match(/(?<=Error: )\w+/g))], [word], text);
+  }
+});
+
 test('the guide to a first project leads to a passing test', async (t) => {
   const files = generateFiles(PROJECT);
   const { folder, run } = openShell(t, files);

@@ -50,19 +50,18 @@ export function listFailedContainers({
   return failed.length > 0 ? failed : containers;
 }
 
-/** Tasks that stopped before the operation say nothing about a deployment that it started. */
-export function omitEarlierTasks(view: ServiceView, { entries }: EventRecord): ServiceView {
-  const sinceMs = entries[0]?.atMs ?? 0;
-  const isNew = ({ createdAtMs }: { readonly createdAtMs: number }) => createdAtMs >= sinceMs;
-  // A deployment that was rolled back is left only in its tasks.
-  const rolledBack = view.tasks
-    .filter((task) => isNew(task) && !view.deployments.some(({ id }) => id === task.deployment))
-    .map(({ deployment }) => deployment);
-  const started = [...view.deployments.filter(isNew).map(({ id }) => id), ...rolledBack];
-  if (started.length === 0) return view;
+/**
+ * Tasks that stopped before the operation say nothing about a deployment that it started. In
+ * containers, neither do those of a deployment that has ended. Evidence from AWS needs them.
+ */
+export function omitEarlierTasks(view: ServiceView, record: EventRecord): ServiceView {
+  const sinceMs = record.startedAtMs ?? record.entries[0]?.atMs ?? 0;
+  const started = view.deployments.filter(({ createdAtMs }) => createdAtMs >= sinceMs);
+  if (started.length === 0 && record.startedAtMs === undefined) return view;
+  const current = started.length > 0 ? started : view.deployments;
   const tasks = view.tasks.filter(
     ({ deployment, stoppingAtMs, stoppedAtMs }) =>
-      started.includes(deployment) ||
+      current.some(({ id }) => id === deployment) ||
       (stoppingAtMs ?? stoppedAtMs ?? Number.POSITIVE_INFINITY) > sinceMs,
   );
   return { ...view, tasks };

@@ -13,6 +13,8 @@ export interface EventRecord {
   readonly folds: { [key: string]: Fold };
   /** The number of events appended, including folded ones. */
   appended: number;
+  /** When the operation began. Set only in real time, where its first event can come later. */
+  startedAtMs?: number;
 }
 
 interface Fold {

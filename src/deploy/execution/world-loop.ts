@@ -2,7 +2,7 @@ import { setImmediate as macrotask } from 'node:timers/promises';
 import type { Environment, EpochMs } from '../../base/common/index.ts';
 import { addMs } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
-import { getTraits } from '../../runtime/backends/backends.ts';
+import { getTraits, isRealTime } from '../../runtime/backends/backends.ts';
 import { beginOperation, joinOperation, type World } from '../../runtime/world/index.ts';
 import type { StackWaiter } from '../containers/watcher.ts';
 import type { Progress } from '../requests/index.ts';
@@ -102,6 +102,7 @@ export function createWorldLoop(progress: Progress, hasManyStacks = () => false)
       else {
         group.stacks.length = 0;
         beginOperation(world, place, stackName, seed);
+        if (isRealTime(world)) world.record.startedAtMs = world.nowMs;
         getTraits(world).resetAssumptions(world);
       }
 

@@ -28,7 +28,7 @@ export function filterRecord(record: EventRecord, stackIds: ReadonlySet<StackId>
     }));
     return [[key, { ...fold, newest }] as const];
   });
-  return { entries, folds: Object.fromEntries(folds), appended: record.appended };
+  return { ...record, entries, folds: Object.fromEntries(folds) };
 }
 
 /** Returns the stacks that custom resource handlers updated. */
