@@ -83,8 +83,8 @@ function planOrder(context: DeployContext, targets: readonly StackTarget[]): rea
   return 'rejection' in plan ? [] : plan.all;
 }
 
-export function toPredictedRun(
-  { worlds }: Pick<Transaction, 'worlds'>,
+function toPredictedRun(
+  { worlds }: Transaction,
   done: readonly (StackOutcome | OperationOutcome)[],
 ): PredictedRun {
   const operations = done.flatMap((one) => ('record' in one ? one : (one.ended ?? [])));

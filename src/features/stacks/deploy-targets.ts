@@ -179,7 +179,7 @@ async function reportMissingImages(
     given !== undefined || builds.length > 0 || targets[0]?.imageIds?.[image] !== undefined;
   const { base, fromAws, printsEntries } = context.request;
   if (base !== undefined || fromAws || printsEntries || sources.every(isSupplied)) return [];
-  const { diagnoseMissingImages, listMissingImages, predictWithImages } = await import(
+  const { addOutcomeOnAws, diagnoseMissingImages, listMissingImages } = await import(
     './setup/missing-images.ts'
   );
   missingImages.push(...(await listMissingImages(context, sources)));
@@ -191,7 +191,7 @@ async function reportMissingImages(
     const own = findings.filter((one) => one.stackName === stackName);
     return own.length > 0 ? reportMissingImage(stackName, [...own, ...lintPlannedStack(plan)]) : [];
   });
-  return predictWithImages(inDocker, targets, reports);
+  return addOutcomeOnAws(inDocker, targets, reports);
 }
 
 /** Runs again if an image that has crashed under emulation can be built for this machine. */

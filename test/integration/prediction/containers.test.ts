@@ -378,6 +378,15 @@ concurrentTest(
         `Image ${image} starts and keeps running (it has not run locally)`,
       ),
     );
+    const slow =
+      `${serviceTemplate(image)}  Network: { Type: AWS::EC2::VPC, Properties: { CidrBlock: 10.0.0.0/16 } }\n`.replace(
+        'Type: AWS::ECS::Service',
+        '$&\n    DependsOn: Network',
+      );
+    const [inDocker] = await runCommands(t, [deploys(web(slow))], { runtime: 'docker' });
+    const [simulated] = await runCommands(t, [deploys(web(slow))], { runtime: 'simulation' });
+    const getTimes = ({ stacks: [{ onAws }] }) => [onAws.minutes, onAws.criticalPath];
+    assert.deepEqual(getTimes(inDocker), getTimes(simulated));
     const cutOff = serviceTemplate(image, { resources: NO_ROUTE });
     const [fails] = await runCommands(t, [deploys(web(cutOff))], { runtime: 'docker' });
     assert.deepEqual(

@@ -11,14 +11,14 @@ import { assignToTarget } from '../../../deploy/documents/template-paths.ts';
 import { findActiveService, listStackServices } from '../../../deploy/outcomes/stack-services.ts';
 import { canWaive } from '../../../deploy/pipeline/policy/first-creation.ts';
 import { type DeployContext, resolveSettings } from '../../../deploy/planning/plan-stacks.ts';
-import { addPredictions, toPredictedRun } from '../../../deploy/prediction/predict.ts';
+import { addPredictions } from '../../../deploy/prediction/predict.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { isSidecarName } from '../../../input/discovery/index.ts';
 import { hasPendingToken, isInventedImage } from '../../../input/language/index.ts';
 import { requireBackend } from '../../../runtime/backends/backends.ts';
 import { classifyPullError } from '../../../runtime/containers/index.ts';
 import { createEcsContext } from '../../../runtime/world/index.ts';
-import { type Rehearsal, rehearse } from './rehearse.ts';
+import { predictWithoutContainers, type Rehearsal, rehearse } from './rehearse.ts';
 
 export interface MissingImage {
   readonly source: ContainerPlan;
@@ -111,16 +111,14 @@ export async function diagnoseMissingImages(
 }
 
 /** Adds the outcome on AWS, where the images are assumed to exist and to start. */
-export async function predictWithImages(
+export async function addOutcomeOnAws(
   context: DeployContext,
   targets: readonly StackTarget[],
   reports: readonly StackReport[],
 ): Promise<readonly StackReport[]> {
   if (reports.length === 0 || !context.request.predict) return reports;
-  const request = { ...context.request, timing: 'aws' } as const;
-  const rehearsal = await rehearse({ ...context, request }, targets);
-  if (rehearsal === undefined) return reports;
-  return addPredictions(reports, toPredictedRun({ worlds: [rehearsal.world] }, rehearsal.done));
+  const predicted = await predictWithoutContainers(context, targets);
+  return predicted ? addPredictions(reports, predicted) : reports;
 }
 
 /** The deployment reports a fault that AWS has with any image, which outranks a local problem. */

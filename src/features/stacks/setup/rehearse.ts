@@ -4,7 +4,11 @@ import type { Stack } from '../../../cloudformation/engine/index.ts';
 import type { StackOutcome } from '../../../deploy/outcomes/stack-outcome.ts';
 import { getLiveStack } from '../../../deploy/outcomes/stack-outcome.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
-import { deployInFork } from '../../../deploy/prediction/predict.ts';
+import {
+  deployInFork,
+  type PredictedRun,
+  predictDeploy,
+} from '../../../deploy/prediction/predict.ts';
 import { forkAsSimulation } from '../../../deploy/prediction/to-simulation.ts';
 import { omitProgress, type ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
@@ -26,13 +30,7 @@ export async function rehearse(
 ): Promise<Rehearsal | undefined> {
   const { tx, request } = context;
   const { home } = tx.session('docker').world;
-  const forked: DeployContext = {
-    ...context,
-    tx: forkAsSimulation(tx, tx, [], 'docker'),
-    request: { ...omitProgress(request), ...options },
-    defaultRuntime: 'simulation',
-    inspectsOnlyFailures: true,
-  };
+  const forked = forkContext(context, options);
   // With the same ID, it generates the same host names.
   Object.assign(forked.tx.session('simulation').world, { home });
   const plan = seedAndPlan(forked, targets);
@@ -41,4 +39,27 @@ export async function rehearse(
   const done = all.done.filter(({ world }) => world.home === home);
   const stacks = done.flatMap((outcome) => getLiveStack(outcome) ?? []);
   return done[0] && { world: done[0].world, stacks, done };
+}
+
+/** Predicts the outcome on AWS, where images are assumed to start. Undefined if a stack is rejected. */
+export async function predictWithoutContainers(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+): Promise<PredictedRun | undefined> {
+  const forked = forkContext(context, {});
+  const plan = seedAndPlan(forked, targets);
+  return 'rejection' in plan
+    ? undefined
+    : predictDeploy(forked, forked.tx, targets, 'aws', plan.all);
+}
+
+function forkContext(context: DeployContext, options: Partial<ResolvedDeploy>): DeployContext {
+  const { tx, request } = context;
+  return {
+    ...context,
+    tx: forkAsSimulation(tx, tx, [], 'docker'),
+    request: { ...omitProgress(request), ...options },
+    defaultRuntime: 'simulation',
+    inspectsOnlyFailures: true,
+  };
 }
