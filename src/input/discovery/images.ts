@@ -1,10 +1,16 @@
 import { posix } from 'node:path';
 import { mayHoldSecret, memoizeWeakly, UserError } from '../../base/common/index.ts';
+import { join, relative } from '../../base/host/index.ts';
 import { findProfileKey, isSampleImage, UNKNOWN } from '../images/index.ts';
 import { isImageToken } from '../language/index.ts';
 import type { DescribedBuild } from './images/build-commands.ts';
 import { listDescribedBuilds } from './images/build-files.ts';
-import { type Candidate, findCandidate, type ImageMatch } from './images/candidates.ts';
+import {
+  type Candidate,
+  findCandidate,
+  type ImageEvidence,
+  type ImageMatch,
+} from './images/candidates.ts';
 import {
   type ImageStack,
   listStackContainers,
@@ -79,7 +85,10 @@ function matchContainers(
   const isOwn = containers.some((one) => mayBeBuilt(one) || isSampleImage(one.image.text));
   const builds = isOwn ? listDescribedBuilds(files, new Set(dockerfiles)) : [];
   const evidence = { files, dockerfiles, builds, containers };
-  const found = containers.map((item) => matchImage(item, evidence));
+  const found = containers.map((item) => {
+    const match = matchImage(item, evidence);
+    return match && isGivenToNeighbor(item, match, evidence, given) ? undefined : match;
+  });
   const matches = new Map(deployed.map((item, index) => [item, found[index]]));
   const images = new Map<string, ProjectImage>();
   const choices = new Map<string, ProjectChoice>();
@@ -193,6 +202,25 @@ export function listDeployableDockerfiles(
   template: string,
 ): readonly string[] {
   return files.paths.filter((path) => isDockerfile(path) && isDeployable(files, path, template));
+}
+
+/** The Dockerfile that an option gives to one image of a task is not guessed for another, such as a sidecar. */
+function isGivenToNeighbor(
+  container: StackContainer,
+  { candidates: [only], isCertain, isInferred }: ImageMatch,
+  { files, containers }: ImageEvidence,
+  given: { readonly [image: string]: string },
+): boolean {
+  if ((isCertain && !isInferred) || findGivenDockerfile(container, given)) return false;
+  return containers.some((other) => {
+    const isNeighbor =
+      other.template === container.template &&
+      other.logicalId === container.logicalId &&
+      other.image.text !== container.image.text;
+    const path = isNeighbor ? findGivenDockerfile(other, given) : undefined;
+    const paths = path === undefined ? [] : [path, join(path, 'Dockerfile')];
+    return paths.some((file) => relative(files.directory, file) === only?.dockerfile);
+  });
 }
 
 function findGivenDockerfile(

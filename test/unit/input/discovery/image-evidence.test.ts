@@ -10,7 +10,13 @@ const ECR = '111122223333.dkr.ecr.us-east-1.amazonaws.com';
 const SERVER = 'FROM node:22\nCOPY . .\nEXPOSE 8080\nCMD ["node", "server.js"]\n';
 const SHOP = { Name: 'shop', Image: `${ECR}/shop:1`, PortMappings: [{ ContainerPort: 8080 }] };
 
-function find(containers: readonly object[], texts: Texts, stack = {}, file = 'ecs.json') {
+function find(
+  containers: readonly object[],
+  texts: Texts,
+  stack = {},
+  file = 'ecs.json',
+  given = {},
+) {
   const files = {
     directory: '.',
     unread: new Map(),
@@ -23,9 +29,11 @@ function find(containers: readonly object[], texts: Texts, stack = {}, file = 'e
     Resources: { Task: { Type: 'AWS::ECS::TaskDefinition', Properties } },
   };
   const template = parseTemplate(JSON.stringify(body), file);
-  return findImages(files, [
-    { name: 'prod', template, parameters: {}, sources: getProjectSources(files), ...stack },
-  ]);
+  return findImages(
+    files,
+    [{ name: 'prod', template, parameters: {}, sources: getProjectSources(files), ...stack }],
+    given,
+  );
 }
 
 async function summarize(...input: Parameters<typeof find>): Promise<string> {
@@ -34,6 +42,19 @@ async function summarize(...input: Parameters<typeof find>): Promise<string> {
 }
 
 describe('the only Dockerfile of a project', () => {
+  test('is not guessed for another image of a task if an option gives it to one', async () => {
+    const web = { Name: 'web', Image: 'notes:1' };
+    const search = (containers, web, texts = { Dockerfile: SERVER }) =>
+      summarize(containers, texts, {}, 'ecs.json', { web });
+    for (const path of ['Dockerfile', './Dockerfile', '.'])
+      assert.equal(await search([web, SHOP], path), '', path);
+    assert.equal(await search([web, SHOP], '../other/Dockerfile'), 'Dockerfile stated');
+    assert.match(await search([{ ...web, Image: SHOP.Image }, SHOP], '.'), /^Dockerfile stated/);
+    const script = `docker build -t ${SHOP.Image} .\n`;
+    const stated = await search([web, SHOP], '.', { Dockerfile: SERVER, 'build.sh': script });
+    assert.equal(stated, 'Dockerfile stated');
+  });
+
   test('is certain if it packages a server for the port of the only private image', async () => {
     const side = { Name: 'db', Image: 'postgres:16' };
     const worker = { Name: 'worker', Image: SHOP.Image };
