@@ -13,7 +13,8 @@ export function renderSetupStep(step: SetupStep | undefined, width?: number): st
   );
   const words = options.map(quoteShellWord).join(' ');
   const again = `${block ? 'Then run' : 'Run'} ${command ? 'this' : 'the command again'}`;
-  const code = command ?? words;
+  // Without a setting or an option, the same command would fail again.
+  const code = block || words ? (command ?? words) : undefined;
   return [
     '',
     'To run the application here:',
@@ -29,6 +30,6 @@ export function renderSetupStep(step: SetupStep | undefined, width?: number): st
     '',
     ...(code
       ? [`${again}${command ? '' : ', with these options'}:`, sanitizeText(code)]
-      : [`${again}.`]),
+      : ['Then run the command again.']),
   ];
 }
