@@ -32,6 +32,16 @@ export function divideIntoShards(files, count, times) {
   return shards.filter((shard) => shard.length > 0);
 }
 
+/** Returns the files of one shard, such as `1/2`. Separate commands run the others. */
+export function selectShard(files, shard, times) {
+  const [position, count] = /^([1-9]\d*)\/([1-9]\d*)$/.exec(shard)?.slice(1).map(Number) ?? [];
+  if (position === undefined || position > count)
+    throw new Error(`OVERCAST_TEST_SHARD is "${shard}". Use a value such as 1/2`);
+  const selected = divideIntoShards(files, count, times)[position - 1];
+  if (selected === undefined) throw new Error(`No test file is left for shard ${shard}`);
+  return selected;
+}
+
 export function findSeconds(file, times) {
   return LOAD_SECONDS + (times.get(file) ?? estimateSeconds(posix.dirname(file), times));
 }

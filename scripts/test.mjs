@@ -18,7 +18,7 @@ import { join, normalize, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { listBuildSteps } from './test-builds.mjs';
 import { findPart, selectFiles } from './test-parts.mjs';
-import { divideIntoShards, RECORDED_TIMES, readTimes } from './test-shards.mjs';
+import { divideIntoShards, RECORDED_TIMES, readTimes, selectShard } from './test-shards.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
@@ -60,8 +60,13 @@ const variables = args
   .filter((arg) => VARIABLE.test(arg))
   .map((arg) => VARIABLE.exec(arg).slice(1));
 const paths = args.filter((arg) => !arg.startsWith('--') && !VARIABLE.test(arg)).map(normalize);
-const files = selectFiles({ part, paths, excluded });
-if (files.length === 0) throw new Error(`No test files match ${args.join(' ')}`);
+const matching = selectFiles({ part, paths, excluded });
+if (matching.length === 0) throw new Error(`No test files match ${args.join(' ')}`);
+const times = readTimes(RECORDED_TIMES);
+/** Set by `in-shards.sh`. */
+const ownShard = process.env.OVERCAST_TEST_SHARD;
+const files = ownShard ? selectShard(matching, ownShard, times) : matching;
+if (ownShard) console.log(`# Running ${files.length} of ${matching.length} files`);
 
 // The files of an external suite share its program, so they run one after another.
 const isExternal = files.some((file) => findPart(file) === 'external');
@@ -72,7 +77,7 @@ execFileSync(process.execPath, ['scripts/build.mjs', ...steps], { stdio: 'inheri
 // than there are cores, because some tests wait on real timers.
 const count = isExternal ? 1 : Math.min(availableParallelism() + 1, 12);
 const directory = mkdtempSync('dist/shards-');
-const shards = divideIntoShards(files, count, readTimes(RECORDED_TIMES)).map((members, shard) => {
+const shards = divideIntoShards(files, count, times).map((members, shard) => {
   const imports = [isExternal ? WATCHDOG : GIT_LAUNCHER, ...members]
     .map((file) => pathToFileURL(file.replace(/^(.*)\.ts$/, 'dist/lib/$1.js')))
     .map((url) => `import ${JSON.stringify(url)};\n`);
@@ -102,6 +107,7 @@ const { status, error } = spawnSync(
       ...process.env,
       // Tests use only their own servers, and extra certificates slow down every process they start.
       NODE_EXTRA_CA_CERTS: undefined,
+      OVERCAST_TEST_SHARD: undefined,
       AWS_EC2_METADATA_DISABLED: 'true',
       // The developer's own Region would reach CDK apps.
       AWS_REGION: undefined,
@@ -141,11 +147,12 @@ function createMemoryDirectory() {
   return mkdtempSync(join(MEMORY_FILE_SYSTEM, 'tests-'));
 }
 
-/** The name has the part and the first path, so that runs in parallel have their own files. */
+/** The name has the part, the first path and the shard, so that runs in parallel have their own files. */
 function createReportPath(folder, extension) {
   mkdirSync(folder, { recursive: true });
   const words = paths[0]?.replace(/^test[/\\]|\.test\.ts$/g, '').match(/\w+/g) ?? [];
-  const name = [part, ...words].filter(Boolean).join('-') || 'quick';
+  const name =
+    [part, ...words, ownShard?.replace('/', '-of-')].filter(Boolean).join('-') || 'quick';
   return join(folder, `${name}.${extension}`);
 }
 

@@ -103,7 +103,7 @@ export const SUITES = {
     ],
   },
   docker: {
-    paths: ENGINE_PATHS,
+    paths: [...ENGINE_PATHS, 'scripts/in-shards'],
     nodeTests: [
       ...under('test/integration/check/', 'judged-starts', 'watched-starts', 'faulty-stack-starts'),
       'test/integration/prediction/containers',
@@ -111,7 +111,7 @@ export const SUITES = {
       'test/integration/stacks/arm-daemon',
       'test/integration/check/dockerfile-steps',
     ],
-    stages: [['docker', 75, 'scripts/with-docker.sh npm run test:docker']],
+    stages: [['docker', 75, 'scripts/in-shards.sh 2 scripts/with-docker.sh npm run test:docker']],
   },
   engines: {
     paths: [...ENGINE_PATHS, 'scripts/with-podman'],

@@ -114,6 +114,7 @@ describe('.ci/run', { concurrency: true, timeout: 120_000 }, () => {
   test('passes shellcheck', () => {
     const files = [
       '.ci/run',
+      'scripts/in-shards.sh',
       'scripts/with-chromium.sh',
       'scripts/with-wine.sh',
       'scripts/without-root.sh',

@@ -47,6 +47,26 @@ describe('the parts of the tests', () => {
     assert.deepEqual(divideIntoShards(['c/1', 'c/2'], 3, new Map()), [['c/1'], ['c/2']]);
   });
 
+  test('the commands for shards 1/n to n/n together select each file exactly once', async () => {
+    const { selectShard } = await importScript('test-shards.mjs');
+    const files = Array.from({ length: 11 }, (_, index) => `a/${index}`);
+    for (const times of [new Map(), new Map(files.map((file, index) => [file, 10 + index]))])
+      for (const count of [1, 2, 3, 4]) {
+        const shards = Array.from({ length: count }, (_, index) => `${index + 1}/${count}`);
+        assert.deepEqual(
+          shards.flatMap((shard) => selectShard(files, shard, times)),
+          files,
+        );
+      }
+  });
+
+  test('a malformed or empty shard is an error, and not a run that passes', async () => {
+    const { selectShard } = await importScript('test-shards.mjs');
+    for (const shard of ['0/2', '3/2', '1', '1/0', 'a/b'])
+      assert.throws(() => selectShard(['a/1', 'a/2'], shard, new Map()), /such as 1\/2/);
+    assert.throws(() => selectShard(['a/1'], '2/2', new Map()), /No test file is left/);
+  });
+
   test('a rule counts as tested if a title in any of the parts cites it', (t) => {
     const cwd = writeProjectFolder(t, { quick: 'F12: one\n', full: 'F23: another\n' });
     const listMissing = (...parts: string[]) => {
