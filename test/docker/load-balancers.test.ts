@@ -277,6 +277,26 @@ describe('load balancers', { concurrency: true }, () => {
     await cli.run('delete web');
   });
 
+  test('a test that needs the URL of a missing proxy says that it has none', async (t) => {
+    const cli = createDockerCli(t);
+    writeTemplate(cli, {});
+    const option = `--image ${HAPROXY_IMAGE}=${OFFLINE_REGISTRY}/haproxy:1`;
+    // A tab separates the words of the command, which is one argument.
+    const { result } = await cli.json(`deploy web.json ${option} --test curl\t"$OVERCAST_CFN_URL"`);
+    assert.match(result.test?.reason ?? '', /exit code \d, and OVERCAST_CFN_URL was not set/);
+  });
+
+  test('after an --image that cannot be pulled, the printed option replaces it', async (t) => {
+    const cli = createDockerCli(t);
+    writeTemplate(cli, {});
+    for (const option of [` --image app=${OFFLINE_REGISTRY}/typo:1`, '']) {
+      const { result } = await cli.json(`deploy web.json --runtime docker${option}`);
+      const { hint = '' } = result.diagnosis.find(({ code }) => code === 'ONLY-HERE') ?? {};
+      assert.match(hint, /use --image app=<image> instead\.$/);
+    }
+    assert.equal((await cli.run(`deploy web.json --image app=${NODE_IMAGE}`)).code, 0);
+  });
+
   test('the endpoint of an Express service answers', async (t) => {
     const cli = createDockerCli(t);
     const PrimaryContainer = {

@@ -3,7 +3,7 @@
 import { quoteShellWord } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { resolve } from '../../base/host/index.ts';
-import { findProfileKey } from '../../input/images/index.ts';
+import { findProfileKey, findReplacement } from '../../input/images/index.ts';
 import { getModelValue } from '../../input/language/index.ts';
 import { listStackModels } from '../../runtime/loop/known-images.ts';
 import { findImages, listResources } from '../origins/related-values.ts';
@@ -18,16 +18,20 @@ const OFFICIAL_IMAGE = /^[^/]*$|(^|\/)library\//;
 
 /** Adds the step that builds an image to each finding about its failed pull. */
 export function offerDockerfiles(
-  { world, plan, findings }: StackOutcome,
+  { world, plan, settings, findings }: StackOutcome,
   formatCommand: CommandFormatter,
 ): readonly Finding[] {
   return findings.map((finding) => {
     const pull = finding.facts?.failedPull;
-    if (pull === undefined || OFFICIAL_IMAGE.test(pull.image)) return finding;
+    if (pull === undefined) return finding;
     const { container, image, problem, remedy } = pull;
-    // An option precedes a Dockerfile, so it would still name the image that cannot be pulled.
-    if (plan?.target.givenImages?.some((one) => one.local && one.container === container))
-      return finding;
+    // A saved `--image` precedes a Dockerfile, and an option cannot select the image that it names.
+    if (findReplacement(settings.containers?.replacements ?? [], { name: container, image })) {
+      const name = quoteShellWord(container);
+      const hint = `${problem}. The stack runs it in place of ${image}. Make it available, or use --image ${name}=<image> instead.`;
+      return { ...finding, hint };
+    }
+    if (OFFICIAL_IMAGE.test(image)) return finding;
     // A Dockerfile that builds another image is unlikely to build this one too.
     const used = Object.values(plan?.target.projectBuilds ?? {}).map(
       ({ directory, dockerFile = 'Dockerfile' }) => resolve(directory, dockerFile),

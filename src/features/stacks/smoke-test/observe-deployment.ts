@@ -25,6 +25,7 @@ const KEPT_LINES = 200;
 const KEPT_COLUMNS = 2_000;
 /** A worker can act on the last request of a test a moment later. */
 const AFTERMATH_MS = 1_000;
+const NO_URL = 'OVERCAST_CFN_URL was not set because no service has a local URL';
 
 export interface PendingTest {
   /** Starts the test once it has been called for every stack. */
@@ -107,9 +108,15 @@ async function runSmokeTest(
     const seconds = (Date.now() - startedAtMs) / SECOND_MS;
     request.note?.(`The test ${end.reason ?? 'has ended'}`);
     if (!signal.aborted) await sleep(AFTERMATH_MS).then(endWatch).then(flush);
+    const lacksUrl =
+      end.status === 'failed' &&
+      typeof request.test === 'string' &&
+      /\bOVERCAST_CFN_URL\b/.test(request.test) &&
+      inputs.env['OVERCAST_CFN_URL'] === undefined;
     const shown = end.status === 'passed' ? [] : logs.filter(({ lines }) => lines.length > 0);
     return {
       ...end,
+      ...(lacksUrl && { reason: `${end.reason}, and ${NO_URL}` }),
       seconds,
       output: mask(end.output),
       logs: shown.map((one) => ({ ...one, lines: mask(one.lines) })),
