@@ -106,7 +106,7 @@ export const SUITES = {
     paths: [...ENGINE_PATHS, 'scripts/in-shards'],
     nodeTests: [
       ...under('test/integration/check/', 'judged-starts', 'watched-starts', 'faulty-stack-starts'),
-      'test/integration/prediction/containers',
+      ...under('test/integration/prediction/', 'containers', 'watched-failures'),
       'test/integration/stacks/project-containers',
       'test/integration/stacks/arm-daemon',
       'test/integration/check/dockerfile-steps',

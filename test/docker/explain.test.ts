@@ -66,6 +66,34 @@ describe('predicting AWS from observed containers', { concurrency: true }, () =>
     assert(warning?.evidence.some(({ text }) => text.includes('no database')));
   });
 
+  test('targets that pass their check and then fail it are an outage', async (t) => {
+    const cli = createDockerCli(t, { predict: true });
+    const program = `mkdir /www; echo ok >/www/index.html; httpd -p 8080 -h /www; sleep 15; rm /www/index.html; ${KEEP_RUNNING}`;
+    const resources = `
+  Balancer:
+    Type: AWS::ElasticLoadBalancingV2::LoadBalancer
+    Properties: { Subnets: [subnet-1, subnet-2] }
+  Group:
+    Type: AWS::ElasticLoadBalancingV2::TargetGroup
+    Properties:
+      { Protocol: HTTP, Port: 8080, TargetType: ip, VpcId: vpc-1, HealthCheckIntervalSeconds: 5, HealthCheckTimeoutSeconds: 2, HealthyThresholdCount: 2 }
+  Listener:
+    Type: AWS::ElasticLoadBalancingV2::Listener
+    Properties:
+      { LoadBalancerArn: !Ref Balancer, Protocol: HTTP, Port: 80, DefaultActions: [{ Type: forward, TargetGroupArn: !Ref Group }] }`;
+    const template = buildTemplate(await image(t, program), {
+      container: 'PortMappings: [{ ContainerPort: 8080 }]',
+      more: 'LoadBalancers: [{ ContainerName: app, ContainerPort: 8080, TargetGroupArn: !Ref Group }]',
+      resources,
+    });
+    cli.write('web.yml', template.replace('  Web:\n', '  Web:\n    DependsOn: Listener\n'));
+    const { code, result, stdout } = await cli.json('deploy web.yml');
+    assert.deepEqual([code, result.verdict, result.failedOnOutage], [6, 'stable', true], stdout);
+    const warning = result.diagnosis.find(({ keepsFailing }) => keepsFailing);
+    assert.equal(warning?.code, 'TARGET-UNHEALTHY');
+    assert.match(warning.evidence[0]?.text ?? '', /\[404\]/);
+  });
+
   test('a sidecar that stops slowly does not hide an early exit', async (t) => {
     const cli = createDockerCli(t, { predict: true });
     const sidecar = await image(t, "trap '' TERM; while :; do sleep 0.1; done");

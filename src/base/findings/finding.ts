@@ -64,6 +64,8 @@ export interface FindingDescription {
   readonly stopsTasks?: 'running' | 'next';
   /** Set with `stopsTasks` if the service has a desired count of 0. */
   readonly hasNoTasks?: true;
+  /** Set with `stopsTasks` if `deploy` watched a task and its replacements fail. */
+  readonly keepsFailing?: true;
   /** Set if a container made the failing AWS call during a smoke test. */
   readonly causedByTest?: true;
   /** Set if `explain` found the fault in the files. The evidence shows its symptom, or only fits it. */

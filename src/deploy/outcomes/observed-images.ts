@@ -5,7 +5,6 @@ import {
   readServiceEvents,
   readStringField,
 } from '../../analysis/evidence/index.ts';
-import { PRESETS } from '../../aws/ecs/index.ts';
 import {
   type EpochMs,
   HOUR_MS,
@@ -318,12 +317,6 @@ export function isStillFailing({ deployments, tasks, atMs }: ServiceView): boole
   const [newest] = deployments;
   const own = tasks.filter(({ deployment }) => deployment === newest?.id);
   return selectRepresentativeTasks(own, newest, atMs).some(hasFailed);
-}
-
-/** Whether the latest exit came after AWS counts a task as healthy, so that no prediction reports it. */
-export function exitsAfterSettling({ tasks }: ServiceView): boolean {
-  const exited = tasks.find(({ stopCode }) => stopCode === 'EssentialContainerExited');
-  return exited !== undefined && getUptimeMs(exited) >= PRESETS.aws.settleMs;
 }
 
 function hasFailed(task: TaskView): boolean {

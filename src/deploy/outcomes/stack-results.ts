@@ -19,12 +19,13 @@ import type { World } from '../../runtime/world/index.ts';
 import { addAppRunnerResults } from './apprunner-services.ts';
 import { getCurrentServices } from './diagnosis-context.ts';
 import { diagnoseEarlierReverts } from './earlier-reverts.ts';
-import { diagnoseLocalProblems, diagnoseStableServices, diagnoseStack } from './findings.ts';
+import { diagnoseLocalProblems, diagnoseStack } from './findings.ts';
 import { getLocalListeners, listListenerAssumptions } from './local-listeners.ts';
-import { exitsAfterSettling, isStillFailing } from './observed-images.ts';
+import { isStillFailing } from './observed-images.ts';
 import { toReportedStack } from './stack-record.ts';
 import { listPropertyAssumptions } from './unsimulated-properties.ts';
 import { findUnsimulatedResources } from './unsimulated-resources.ts';
+import { diagnoseWatchedService } from './watched-services.ts';
 
 /** A root or nested stack that an operation touched. */
 export interface StackMember {
@@ -130,11 +131,8 @@ export function buildMemberOutcome(
         ? diagnoseEarlierReverts(world, stack, first.startedAtMs)
         : []),
       ...(result.verdict === 'stable' && !isDelete && isRealTime(world)
-        ? diagnoseStableServices(
-            stack,
-            world,
-            currentServices.filter((view) => !isStillFailing(view) || exitsAfterSettling(view)),
-            finishedAtMs,
+        ? currentServices.flatMap((view) =>
+            diagnoseWatchedService(world, stack, view, finishedAtMs),
           )
         : []),
       ...blocking.map((entry) =>

@@ -23,7 +23,7 @@ import {
   partial,
   unchecked,
 } from './coverage-infrastructure.ts';
-import { listServiceStatuses } from './service-status.ts';
+import { hasStoppedNewTask, listServiceStatuses } from './service-status.ts';
 
 type Levels = { readonly [Area in ProofArea]?: Level };
 
@@ -168,7 +168,10 @@ function assessEcsService(
     isRealTime(world) ? 'no container instance runs here' : undefined,
   );
   const sinceMs = isForced(outcome, stack, logicalId) ? 0 : Date.parse(result.startedAt ?? '');
-  if (!own.some(({ createdAtMs, startedAtMs }) => createdAtMs >= sinceMs && startedAtMs !== null)) {
+  const hasRun =
+    own.some(({ createdAtMs, startedAtMs }) => createdAtMs >= sinceMs && startedAtMs !== null) ||
+    hasStoppedNewTask(context.state, service.arn, result);
+  if (!hasRun) {
     // Only the preconditions of the next task were evaluated.
     const reason = service.desiredCount === 0 ? NO_TASK_REASONS.idle : NO_TASK_REASONS.unchanged;
     const tried = {

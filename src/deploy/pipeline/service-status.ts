@@ -1,8 +1,13 @@
 // Says for each service of a deployed stack whether its task definition was seen and a task was started.
 
-import { type TaskId, toEnvironmentKey } from '../../base/common/index.ts';
+import type { EcsState } from '../../aws/ecs/index.ts';
+import { type ServiceArn, type TaskId, toEnvironmentKey } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
-import { type ChecklistStatus, markUnchecked } from '../../output/result/index.ts';
+import {
+  type ChecklistStatus,
+  markUnchecked,
+  type StackResult,
+} from '../../output/result/index.ts';
 import { getServicePath } from '../../runtime/loop/known-images.ts';
 import { getAccount } from '../../runtime/world/index.ts';
 import type { StackCoverage } from '../documents/proof.ts';
@@ -50,10 +55,11 @@ function rateStart(
       `it only keeps retrying, because it lacks ${retrying.name}`,
       'Give the container test values under containers in overcast-cfn.yml.',
     );
-  const { services, tasks } = getAccount(world, toEnvironmentKey(stack.place)).ecs;
-  const service = services[arn];
+  const { ecs } = getAccount(world, toEnvironmentKey(stack.place));
+  const service = ecs.services[arn];
   const hasRun = service
-    ? Object.keys(service.taskIds).some((id) => tasks[id as TaskId]?.startedAtMs)
+    ? Object.keys(service.taskIds).some((id) => ecs.tasks[id as TaskId]?.startedAtMs) ||
+      hasStoppedNewTask(ecs, arn, result)
     : [result, ...nested].some(({ appRunnerServices = [] }) =>
         appRunnerServices.some((one) => one.serviceArn === arn && one.image),
       );
@@ -62,5 +68,18 @@ function rateStart(
     'start',
     'none of its tasks ran',
     'To give it a task, use "overcast-cfn deploy --runtime docker --scale <service>=1" or "overcast-cfn check --runtime docker".',
+  );
+}
+
+/** Whether a task of the operation has run and stopped. In a crash loop, no other may be running. */
+export function hasStoppedNewTask(
+  { stoppedTasks }: EcsState,
+  arn: ServiceArn,
+  { startedAt }: StackResult,
+): boolean {
+  const sinceMs = Date.parse(startedAt ?? '');
+  return Object.values(stoppedTasks).some(
+    ({ service, createdAtMs, startedAtMs }) =>
+      service === arn && createdAtMs >= sinceMs && startedAtMs !== null,
   );
 }

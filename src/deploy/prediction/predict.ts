@@ -1,5 +1,5 @@
 import { switchToAwsTiming, type Timing } from '../../aws/ecs/index.ts';
-import { type Finding, identifyProblem } from '../../base/findings/index.ts';
+import { type Finding, identifyProblem, listFailedResources } from '../../base/findings/index.ts';
 import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
 import {
   buildObservedPrediction,
@@ -226,11 +226,14 @@ function removeSimulatedOutput(finding: Finding): Finding {
   return { ...finding, evidence };
 }
 
-/** An error replaces the warning about a connection that a container needs, or about a late exit. */
+/** The warnings about a container that failed after its operation had completed here. */
+const LATE_FAILURES: readonly string[] = ['CONTAINER-EXITED', 'CHECK-FAILS', 'TARGET-UNHEALTHY'];
+
+/** An error replaces the warning about a connection that a container needs, or about a late failure. */
 function addAwsOnlyErrors(report: StackReport, predicted: readonly Finding[]): readonly Finding[] {
   const findings = report.findings.filter(
     (local) =>
-      !['CONNECTION-BLOCKED', 'CONTAINER-EXITED'].includes(local.code) ||
+      !['CONNECTION-BLOCKED', ...LATE_FAILURES].includes(local.code) ||
       local.severity === 'error' ||
       !predicted.some(
         (other) => isAboutSame(local, other) && isAwsOnlyError({ ...report, findings: [] }, other),
@@ -240,9 +243,13 @@ function addAwsOnlyErrors(report: StackReport, predicted: readonly Finding[]): r
   return [...added.map(removeSimulatedOutput), ...findings];
 }
 
-/** The error about an exit can point to a line that the warning does not know. */
+/** The error about a late failure can point to another line. If tasks keep failing, it can name the cause. */
 function isAboutSame(local: Finding, other: Finding): boolean {
-  return local.code === 'CONTAINER-EXITED'
+  if (local.keepsFailing)
+    return listFailedResources(other).some((id) =>
+      local.facts?.endangered?.some(({ logicalId }) => logicalId === id),
+    );
+  return LATE_FAILURES.includes(local.code)
     ? other.code === local.code && other.logicalId === local.logicalId
     : identifyProblem(other) === identifyProblem(local);
 }

@@ -235,7 +235,7 @@ export async function buildDeployResult(
   reports: readonly StackReport[],
   { worlds, settings, omit = [], blockers }: DeployRun,
 ): Promise<ResultDocument> {
-  const { ignore = [], failOn = 'error' } = request;
+  const { ignore = [], failOn } = request;
   const options = { targets, worlds: tx.worlds, request, scenario, ignore, omit, reused };
   const completed = await completeFindings(reports, options);
   const summary = summarizeRuns(worlds, completed, defaultRuntime);
@@ -248,6 +248,12 @@ export async function buildDeployResult(
   const skippedStacks =
     blockers || targets.length > 1 ? listSkippedStacks(checklist, completed) : [];
   const { seed = 0, timing = 'local' } = settings ?? request;
-  const result = buildResultDocument({ ...summary, seed, timing, failOn, skippedStacks });
+  const result = buildResultDocument({
+    ...summary,
+    seed,
+    timing,
+    ...(failOn && { failOn }),
+    skippedStacks,
+  });
   return { ...result, checklist: maskNoEchoDeep(checklist), ...describeUncheckedFacts(scenario) };
 }

@@ -12,7 +12,7 @@ export interface FailureOptions {
   readonly strict?: boolean | undefined;
   readonly failOn?: 'error' | 'warning' | undefined;
   readonly onlyNew?: boolean | undefined;
-  /** Whether a new outage fails the command, unless `failOn` is given. */
+  /** Whether a predicted new outage fails the command, unless `failOn` is given. An observed one always does. */
   readonly stopsOutages?: boolean | undefined;
 }
 
@@ -64,10 +64,12 @@ function isBlockingWarning(
 ): boolean {
   if (finding.severity !== 'warning') return false;
   if (strict || failOn !== undefined) return strict || failOn === 'warning';
-  return stopsOutages === true && isNewOutage(finding);
+  return (stopsOutages === true || finding.keepsFailing === true) && isNewOutage(finding);
 }
 
-function isNewOutage({ stopsTasks, hasNoTasks, introduced, restsOn = [] }: FindingResult): boolean {
+/** Without a base, only an observed outage counts as new. */
+function isNewOutage(finding: FindingResult): boolean {
+  const { stopsTasks, hasNoTasks, keepsFailing, introduced = keepsFailing, restsOn = [] } = finding;
   return stopsTasks !== undefined && !hasNoTasks && introduced === true && !restsOn.some(isGuess);
 }
 

@@ -40,6 +40,7 @@ export function toFindingResult(finding: Finding): FindingResult {
     ...(finding.keepsVerdict && { keepsVerdict: true }),
     ...(finding.causedByTest && { causedByTest: true }),
     ...(finding.hasNoTasks && { hasNoTasks: true }),
+    ...(finding.keepsFailing && { keepsFailing: true }),
     ...(finding.stopsTasks && { stopsTasks: finding.stopsTasks }),
     ...(finding.support && { support: finding.support }),
     ...(finding.affects && { affects: finding.affects }),

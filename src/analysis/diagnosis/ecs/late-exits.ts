@@ -5,7 +5,12 @@ import {
   type SourceSpan,
   summarizeOutput,
 } from '../../../base/common/index.ts';
-import { getUptimeMs, type TaskView } from '../../../base/events/index.ts';
+import {
+  getUptimeMs,
+  hasFailedChecks,
+  readUnhealthyTarget,
+  type TaskView,
+} from '../../../base/events/index.ts';
 import type { RawFinding } from '../../../base/findings/index.ts';
 import { locateResource } from '../context.ts';
 import { findExitedContainer } from './exited-container.ts';
@@ -29,7 +34,10 @@ export function diagnoseLateFailures(
   findSource: (logicalId: LogicalId) => SourceSpan | undefined,
 ): readonly RawFinding[] {
   const stopped = service.view.tasks.filter(({ stoppedAtMs }) => (stoppedAtMs ?? 0) > sinceMs);
-  const failure = findLateExit(service, stopped) ?? findLateCheckFailure(service, stopped);
+  const failure =
+    findLateExit(service, stopped) ??
+    findLateCheckFailure(service, stopped) ??
+    findLateTargetFailure(service, stopped);
   if (failure === undefined) return [];
   const { container, at, ...finding } = failure;
   const { resource, path } = locateContainer(service, container, ...at);
@@ -92,5 +100,33 @@ function findLateCheckFailure(
         ? []
         : [{ source: 'task', atMs, text: `Health check output: ${healthOutput}` }],
     ...(hint !== undefined && { hint }),
+  };
+}
+
+function findLateTargetFailure(
+  { view, events }: FailedServiceSnapshot,
+  stopped: readonly TaskView[],
+): LateFailure | undefined {
+  const task = stopped.find((one) => hasFailedChecks(one) && one.unconfirmed === undefined);
+  const event = events.findLast(({ kind }) => kind === 'unhealthy-target');
+  const { port } = readUnhealthyTarget(event?.detail);
+  const { containers = [] } = (task?.deployment && view.definitions[task.deployment]) || {};
+  const { name } =
+    containers.find(({ ports }) => ports.includes(Number(port))) ?? containers[0] ?? {};
+  const container = task?.containers.find((one) => one.name === name);
+  if (event === undefined || container === undefined) return undefined;
+  const { atMs, message } = event;
+  return {
+    code: 'TARGET-UNHEALTHY',
+    container: container.name,
+    at: ['PortMappings'],
+    title: `Container ${name} passed the load balancer's health check and failed it later, so ECS replaced its task`,
+    evidence: [
+      { source: 'service-event', atMs, text: message },
+      ...summarizeOutput(container.logTail, LOG_LINES_SHOWN).map(
+        (text) => ({ source: 'container-log', atMs, text }) as const,
+      ),
+    ],
+    hint: 'Look for something that breaks shortly after the start, such as a connection or a background job.',
   };
 }
