@@ -48,7 +48,8 @@ export function handleContainerStart(
     const at = addMs(context.nowMs, definition.startTimeoutSeconds * 1000);
     pushDue(context.state.due, at, { task: task.spec.task, container: name });
   }
-  if (isRestart) return; // restarts are not visible (ECS rule 6.40)
+  // Restarts are not visible (ECS rule 6.40), but a task that is still starting has waited for this one.
+  if (isRestart && task.isRunning) return;
   advanceTask(context, task);
 }
 
