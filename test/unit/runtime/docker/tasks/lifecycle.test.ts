@@ -776,3 +776,16 @@ test('`isStillUp` requests one liveness check and is true only after its result'
   applyStep(fixture, 'app exits 1', spec);
   assert.equal(isUp(), false);
 });
+
+test('a task becomes running exactly once, whenever its sidecar restarts', () => {
+  const restartPolicy = { ignoredExitCodes: [], attemptPeriodMs: 0 };
+  const spec = createSpec({ containers: [container('app'), container('dep', { restartPolicy })] });
+  const sidecar = ['dep starts', 'dep exits 1', 'dep starts', 'dep exits 1', 'dep starts'];
+  for (let at = 0; at <= sidecar.length; at += 1) {
+    const fixture = createFixture();
+    const steps = ['launch', 'prepared', ...sidecar.toSpliced(at, 0, 'app starts')];
+    for (const one of steps) applyStep(fixture, one, spec);
+    const running = takeObservations(fixture).filter(({ type }) => type === 'running');
+    assert.equal(running.length, 1, steps.join(', '));
+  }
+});
