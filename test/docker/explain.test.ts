@@ -91,6 +91,7 @@ describe('predicting AWS from observed containers', { concurrency: true }, () =>
     assert.deepEqual([code, result.verdict, result.failedOnOutage], [6, 'stable', true], stdout);
     const warning = result.diagnosis.find(({ keepsFailing }) => keepsFailing);
     assert.equal(warning?.code, 'TARGET-UNHEALTHY');
+    assert.match(warning.title, /^Container app passed/);
     assert.match(warning.evidence[0]?.text ?? '', /\[404\]/);
   });
 

@@ -38,7 +38,7 @@ export function diagnoseWatchedService(
 }
 
 /** Whether the replacements of a failed task have failed too, and none has stayed up. */
-function keepsFailing(view: ServiceView, sinceMs: EpochMs): boolean {
+export function keepsFailing(view: ServiceView, sinceMs: EpochMs): boolean {
   const [newest] = view.deployments;
   const [latest, ...earlier] = view.tasks.filter(
     (task) => task.deployment === newest?.id && task.createdAtMs > sinceMs && isFailedTask(task),

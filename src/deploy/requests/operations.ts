@@ -7,7 +7,7 @@ export type { KubernetesOptions };
 
 /** Options that decide which warnings are reported and whether they fail the command. */
 export interface WarningOptions {
-  /** With `warning`, a stable result that has warnings sets `failedOnWarnings`. With `error`, not even an outage does. */
+  /** With `warning`, a stable result that has warnings sets `failedOnWarnings`. With `error`, an outage passes. */
   readonly failOn?: 'error' | 'warning';
   /** The codes of warnings and notes to suppress. The verdict does not change. @default [] */
   readonly ignore?: readonly string[];

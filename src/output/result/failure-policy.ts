@@ -12,7 +12,7 @@ export interface FailureOptions {
   readonly strict?: boolean | undefined;
   readonly failOn?: 'error' | 'warning' | undefined;
   readonly onlyNew?: boolean | undefined;
-  /** Whether a predicted new outage fails the command, unless `failOn` is given. An observed one always does. */
+  /** Whether a predicted new outage fails the command, as an observed one does. `failOn` overrides both. */
   readonly stopsOutages?: boolean | undefined;
 }
 

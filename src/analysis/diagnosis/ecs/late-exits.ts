@@ -8,7 +8,7 @@ import {
 import {
   getUptimeMs,
   hasFailedChecks,
-  readUnhealthyTarget,
+  listFailedContainers,
   type TaskView,
 } from '../../../base/events/index.ts';
 import type { RawFinding } from '../../../base/findings/index.ts';
@@ -71,7 +71,7 @@ function findLateExit(
     })),
     hint:
       count === 1
-        ? "The replacement is still running. Check the container's last log lines. If a dependency was not ready, make the application retry."
+        ? "Check the container's last log lines. If a dependency was not ready, make the application retry."
         : "Several tasks exited. A stack operation completes once a task counts as healthy, even if ECS then keeps replacing it. Check the container's last log lines.",
   };
 }
@@ -104,23 +104,19 @@ function findLateCheckFailure(
 }
 
 function findLateTargetFailure(
-  { view, events }: FailedServiceSnapshot,
+  { events }: FailedServiceSnapshot,
   stopped: readonly TaskView[],
 ): LateFailure | undefined {
   const task = stopped.find((one) => hasFailedChecks(one) && one.unconfirmed === undefined);
   const event = events.findLast(({ kind }) => kind === 'unhealthy-target');
-  const { port } = readUnhealthyTarget(event?.detail);
-  const { containers = [] } = (task?.deployment && view.definitions[task.deployment]) || {};
-  const { name } =
-    containers.find(({ ports }) => ports.includes(Number(port))) ?? containers[0] ?? {};
-  const container = task?.containers.find((one) => one.name === name);
+  const [container] = task ? listFailedContainers(task) : [];
   if (event === undefined || container === undefined) return undefined;
   const { atMs, message } = event;
   return {
     code: 'TARGET-UNHEALTHY',
     container: container.name,
     at: ['PortMappings'],
-    title: `Container ${name} passed the load balancer's health check and failed it later, so ECS replaced its task`,
+    title: `Container ${container.name} passed the load balancer's health check and failed it later, so ECS replaced its task`,
     evidence: [
       { source: 'service-event', atMs, text: message },
       ...summarizeOutput(container.logTail, LOG_LINES_SHOWN).map(
