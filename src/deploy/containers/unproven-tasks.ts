@@ -1,7 +1,12 @@
 /** Finds the containers of a completed stack whose failure would still fail the operation on AWS. */
 import { type AppRunnerService, getAwsDeployMs } from '../../aws/apprunner/index.ts';
 import { describeNewTarget } from '../../aws/elbv2/index.ts';
-import { getRestedAgeMs, getWatchedAgeMs, MAX_CPU_WAIT_MS } from '../../aws/task-runtime/index.ts';
+import {
+  getRestedAgeMs,
+  getWatchedAgeMs,
+  MAX_CPU_WAIT_MS,
+  STOP_TIMEOUT_SECONDS,
+} from '../../aws/task-runtime/index.ts';
 import {
   addMs,
   type EpochMs,
@@ -53,7 +58,34 @@ export function listUnprovenTasks(
   only?: ServiceArn,
 ): readonly UnprovenTask[] {
   const all = ages.waitsForAws && ages.checkedAgeMs ? [ages, { ageMs: ages.ageMs }] : [ages];
-  return all.flatMap((one) => listYoungTasks(world, stack, one, sinceMs, only));
+  return [
+    ...all.flatMap((one) => listYoungTasks(world, stack, one, sinceMs, only)),
+    ...listExitingTasks(world, stack, sinceMs, only),
+  ];
+}
+
+/** ECS learns that an essential container has exited only when the other containers have stopped. */
+function listExitingTasks(
+  world: World,
+  stack: Stack,
+  sinceMs: EpochMs,
+  only?: ServiceArn,
+): readonly UnprovenTask[] {
+  const key = toEnvironmentKey(stack.place);
+  const services = only === undefined ? listServiceArns(world, stack) : new Set([only]);
+  return Object.values(getAccount(world, key).ecs.tasks).flatMap(({ id, service, startedAtMs }) => {
+    const task = world.docker[key]?.tasks[id];
+    if (task?.because?.kind !== 'essential-exited') return [];
+    if (service === null || !services.has(service) || startedAtMs === null || startedAtMs > sinceMs)
+      return [];
+    const seconds = task.spec.containers.map(
+      (one) => one.stopTimeoutSeconds ?? STOP_TIMEOUT_SECONDS,
+    );
+    const provenAtMs = addMs(task.endsAtMs ?? world.nowMs, Math.max(...seconds) * SECOND_MS);
+    return [
+      { provenAtMs, why: `a task is stopping after container ${task.because.container} exited` },
+    ];
+  });
 }
 
 function listYoungTasks(

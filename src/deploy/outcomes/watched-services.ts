@@ -48,5 +48,6 @@ export function keepsFailing(view: ServiceView, sinceMs: EpochMs): boolean {
   if (!hasFailedChecks(latest))
     return isStillFailing(view) && getUptimeMs(latest) < PRESETS.aws.settleMs;
   // A sound replacement need not outlive a grace period, so each task must have failed three times.
-  return earlier.length > 0 && latest.alike > 2 * view.desiredCount;
+  // The latest task may still be stopping, and is then not counted with the others.
+  return earlier.some((task) => hasFailedChecks(task) && task.alike > 2 * view.desiredCount);
 }

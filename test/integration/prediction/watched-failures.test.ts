@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { nextInt, seedRandom } from '../../../src/base/common/index.ts';
 import type { DeployRequest } from '../../../src/deploy/requests/index.ts';
 import { deploy } from '../../../src/features/index.ts';
@@ -22,12 +23,16 @@ interface Program {
   readonly exitCode: number;
   readonly isChecked: boolean;
   readonly count: number;
+  /** Whether a sidecar keeps the task from stopping until the watch is over. */
+  readonly hasSlowSidecar?: boolean;
 }
 
 const FAILS_AFTER_MS = 8_000;
+const SIDECAR_STOP_MS = 18_000;
 const started = new Map<string, number>();
 
 const simulateContainer: DaemonOptions['reply'] = ({ path }, daemon) => {
+  if (path.endsWith('-agent/stop')) return sleep(SIDECAR_STOP_MS, undefined, { ref: false });
   const name = /^\/containers\/([^/]+)\/start$/.exec(path)?.[1] ?? '';
   const { Env = [], Healthcheck } = daemon.containers.get(name)?.body ?? {};
   const variable = Env.find((one) => one.startsWith('PROGRAM='));
@@ -50,12 +55,14 @@ function buildTemplate(program: Program): string {
     Environment: [{ Name: 'PROGRAM', Value: JSON.stringify(program) }],
     ...(program.isChecked && { HealthCheck: { Command: ['CMD', 'check'], Interval: 5 } }),
   };
+  const sidecar = { Name: 'agent', Image: 'app:1', Essential: false };
+  const containers = [container, ...(program.hasSlowSidecar ? [sidecar] : [])];
   return `
 Resources:
   Definition:
     Type: AWS::ECS::TaskDefinition
     Properties:
-      { Cpu: 256, Memory: 512, NetworkMode: awsvpc, RequiresCompatibilities: [FARGATE], ContainerDefinitions: [${JSON.stringify(container)}] }
+      { Cpu: 256, Memory: 512, NetworkMode: awsvpc, RequiresCompatibilities: [FARGATE], ContainerDefinitions: ${JSON.stringify(containers)} }
   Web:
     Type: AWS::ECS::Service
     Properties:
@@ -72,7 +79,7 @@ function createDeployer(t: TestContext) {
   };
 }
 
-/** The first four seeds have each pair of a health check and a lasting failure. */
+/** The first four seeds have each pair of a health check and a lasting failure. Later ones have a sidecar. */
 async function checkSeed(t: TestContext, seed: number): Promise<void> {
   const random = seedRandom(`watched failures ${seed}`);
   const [isChecked, isLasting] = [seed % 2 === 1, seed % 4 < 2];
@@ -82,7 +89,7 @@ async function checkSeed(t: TestContext, seed: number): Promise<void> {
   const run = createDeployer(t);
   if (nextInt(random, 2) === 0)
     await run({ ...program, id: `${seed} before`, failures: 0 }, { predict: false });
-  const result = await run(program);
+  const result = await run({ ...program, hasSlowSidecar: seed > 4 });
   const quoting = result.diagnosis.filter(({ evidence }) =>
     evidence.some(({ text }) => text.includes('lost the lock')),
   );
