@@ -16,8 +16,9 @@ import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { LocalVolume } from '../../output/result/index.ts';
 import {
   assignVolume,
-  describeServer,
+  canReceive,
   findVolumeKey,
+  isStranded,
   mergeAccounts,
   STORE_KINDS,
 } from '../../runtime/backing/index.ts';
@@ -98,20 +99,29 @@ function selectReceiver(
       : [all.filter(({ logicalId, label }) => name === logicalId || name === label)];
   const [receiver] = choices.find(({ length }) => length === 1) ?? [];
   if (receiver !== undefined) return receiver;
-  const commands = all.map(
-    ({ label }) => `"overcast-cfn restore-data ${volume.stored.name} ${label}"`,
-  );
-  const { image, resource } = volume.record;
+  const isRefused = name !== undefined && choices.flat().length === 0;
   throw new UserError(
     'InvalidOption',
-    `Cannot tell which resource gets the data of ${volume.logicalId}`,
-    {
-      hint:
-        all.length > 0
-          ? `Add ${volume.logicalId} to the template again and deploy first. Or, to replace the data of another resource, run ${commands.join(' or ')}.`
-          : `First deploy a stack with an ${resource.type}${image ? ` that can read the data of ${image}` : ''}.`,
-    },
+    isRefused
+      ? `${name} is not a deployed resource that can hold the data of ${volume.logicalId}`
+      : `Cannot tell which resource gets the data of ${volume.logicalId}`,
+    { hint: describeReceivers(volume, all) },
   );
+}
+
+function describeReceivers(
+  { stored, logicalId, record }: ExistingVolume,
+  receivers: readonly Receiver[],
+): string {
+  const { image, resource } = record;
+  if (receivers.length === 0)
+    return `First deploy a stack with ${image ? `a database or cache that can read the data of ${image}` : `an ${resource.type}`}.`;
+  const commands = receivers
+    .map(({ label }) => `"overcast-cfn restore-data ${stored.name} ${label}"`)
+    .join(' or ');
+  return isStranded(record)
+    ? `To replace the data of a resource, run ${commands}.`
+    : `Add ${logicalId} to the template again and deploy first. Or, to replace the data of another resource, run ${commands}.`;
 }
 
 /** Whether a resource had its own data beside that of the volume, so that it is no successor. */
@@ -124,23 +134,12 @@ function wasNeighbor(
   return other !== undefined && (other.claimedAtMs ?? 0) < (record.droppedAtMs ?? 0);
 }
 
-/** Lists the resources of the same kind, or the servers with the engine that wrote the data. */
+/** Lists the resources that hold data of the volume's kind. */
 function listReceivers(
   worlds: readonly World[],
   { world, env, record }: ExistingVolume,
 ): readonly Receiver[] {
   const store = mergeAccounts({ world, worlds }, env).account.other;
-  const toKind = ({ type }: ResourceReference): string => STORE_KINDS.get(type) ?? type;
-  const fits = (resource: ResourceReference): boolean => {
-    if (record.image === undefined) return toKind(resource) === toKind(record.resource);
-    const server = describeServer(store, resource);
-    return (
-      typeof server !== 'string' &&
-      server.resource.type === resource.type &&
-      server.resource.id === resource.id &&
-      server.image.split(':')[0] === record.image.split(':')[0]
-    );
-  };
   return listAllStacks(worlds)
     .filter((stack) => isUndeleted(stack) && toEnvironmentKey(stack.place) === env)
     .flatMap(({ stackName, rootId, resources }) =>
@@ -153,5 +152,5 @@ function listReceivers(
           label: `${stackName}/${logicalId}`,
         })),
     )
-    .filter(({ resource }) => resource.id !== '' && fits(resource));
+    .filter(({ resource }) => resource.id !== '' && canReceive(store, resource, record));
 }

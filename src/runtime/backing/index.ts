@@ -4,6 +4,7 @@ export { lacksEmulator } from './aws/service.ts';
 export { NO_EMULATOR } from './aws/variables.ts';
 export { mergeAccounts } from './data/account.ts';
 export { findServerAt, formatServerUrl } from './data/addresses.ts';
+export { canReceive, isStranded, STORE_KINDS } from './data/data-kinds.ts';
 export type { DataServer } from './data/data-server.ts';
 export { toClientCommand } from './data/engines/index.ts';
 export { listMailHosts } from './data/mail.ts';
@@ -17,7 +18,6 @@ export {
   forgetVolume,
   hasReleasedVolumes,
   listVolumes,
-  STORE_KINDS,
 } from './data/volumes.ts';
 export { describeInventedSecrets } from './invented-secrets.ts';
 export { isInventedInput, listInventedValues, traceSettings } from './invented-values.ts';

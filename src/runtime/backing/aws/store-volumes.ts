@@ -9,12 +9,12 @@ import { createContainerRuntimeState, type DataVolume } from '../../containers/i
 import type { CreatedResource, EmulatorState } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import { mergeAccounts, type Worlds } from '../data/account.ts';
+import { STORE_KINDS } from '../data/data-kinds.ts';
 import {
   claimVolume,
   findOwner,
   findVolumeKey,
   listVolumes,
-  STORE_KINDS,
   type VolumeStatus,
 } from '../data/volumes.ts';
 import { isStore } from './resources.ts';

@@ -8,9 +8,9 @@ import {
 import {
   getAtPath,
   getMember,
+  isServerType,
   type JsonObject,
   type JsonValue,
-  runsAs,
   SERVERS,
   selectServer,
 } from '../../../base/common/index.ts';
@@ -45,7 +45,7 @@ export function describeServer(
   const resource = findDataOwner(store, endpoint);
   const model = resource && findResource(store, resource.type, resource.id);
   if (resource === undefined || model === undefined) return 'its database is not in a local stack';
-  if (!runsAs(resource.type, 'server')) return `${resource.type} has no local server`;
+  if (!isServerType(resource.type)) return `${resource.type} has no local server`;
   const name = toKnownString(model['Engine']);
   const version = toKnownString(model['EngineVersion'] ?? model['MajorEngineVersion']);
   const { engine, image: stock } = selectServer(resource.type, name, version) ?? {};

@@ -19,18 +19,12 @@ import {
 import { isUndeleted, listAllStacks, type World } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import { mergeAccounts, type Worlds } from './account.ts';
+import { isStranded, STORE_KINDS } from './data-kinds.ts';
 import { listHosts } from './servers.ts';
 
 type VolumeContext = Worlds &
   Pick<BackingContext, 'home' | 'progress' | 'save' | 'isEphemeral' | 'removesVolumes'> &
   Partial<Pick<BackingContext, 'host'>>;
-
-/** The resources whose data the AWS emulator holds. */
-export const STORE_KINDS: ReadonlyMap<string, 'bucket' | 'table'> = new Map([
-  ['AWS::S3::Bucket', 'bucket'],
-  ['AWS::DynamoDB::Table', 'table'],
-  ['AWS::DynamoDB::GlobalTable', 'table'],
-]);
 
 /** A resource that reuses the name of a deleted one has another host name, and so another key. */
 export function toDataKey(store: ResourceStore, { type, id }: ResourceReference): string {
@@ -201,6 +195,7 @@ export function listVolumes(context: Worlds) {
       const root = listAllStacks([world, ...worlds]).find((one) => one.stackId === rootId);
       const isInLiveStack = root !== undefined && !/^(DELETE|ROLLBACK)_/.test(root.status);
       const getStatus = (): VolumeStatus => {
+        if (isStranded(volume)) return isInLiveStack ? 'dropped' : 'retained';
         if (
           findResource(store, resource.type, resource.id) &&
           toDataKey(store, resource) === assignedTo
@@ -248,7 +243,7 @@ export function createDataVolumeService(context: VolumeContext): BackingService 
           records[key] = { ...rest, ...findOwner(context, env, volume.resource) };
         } else if (!volume.isKept) {
           if (status === 'dropped') setAside(volume);
-          if (operation) volume.droppedAtMs = operation.startedAtMs;
+          if (operation && !isStranded(volume)) volume.droppedAtMs = operation.startedAtMs;
           volume.isKept = true;
           const name = toBackingName(context.home, key);
           const command = cluster ? cluster.formatRemoveCommand(key) : `docker volume rm ${name}`;
@@ -266,11 +261,14 @@ export function createDataVolumeService(context: VolumeContext): BackingService 
 }
 
 function describeKeptVolume(
-  { name, resource }: DataVolume,
+  volume: DataVolume,
   status: VolumeStatus,
   restore: string,
   command: string,
 ): string {
+  const { name, resource } = volume;
+  if (isStranded(volume))
+    return `Kept the data that was restored to ${name}, which cannot hold it.${restore} To delete it, run "${command}".`;
   if (status === 'dropped')
     return `Kept the local data of ${name}, which the update replaced or removed.${restore} To delete it, run "${command}".`;
   const isRds = resource.type.startsWith('AWS::RDS::');
