@@ -43,5 +43,6 @@ export { type ImageInspection, type ImageQuery, inspectImage } from './registry/
 export { resolveDigest } from './registry/resolve-digest.ts';
 export { mayBeEmulatorCrash } from './tasks/emulation.ts';
 export { findHalt } from './tasks/halts.ts';
+export { killPreStartContainers } from './tasks/pre-start.ts';
 export { createExitEvent } from './tasks/stop.ts';
 export { listDockerVolumes, removeDockerVolume } from './volumes.ts';

@@ -1,6 +1,6 @@
 // Finds the task definitions that run before the containers of a service.
 
-import type { TaskDefinition } from '../../aws/ecs/index.ts';
+import { LOCAL_STARTER, type TaskDefinition } from '../../aws/ecs/index.ts';
 import type { LocalSettings } from '../../base/common/index.ts';
 import {
   computeDigest,
@@ -36,6 +36,11 @@ export function findPreStartDefinition(
   const definition =
     found && getAccount(world, env).ecs.taskDefinitions[found.id as TaskDefinitionArn];
   return definition && !other ? { ...found, definition } : undefined;
+}
+
+/** Returns the `startedBy` of a `preStart` task. A task that has it ends with its stack. */
+export function toPreStartStarter({ stackId }: Stack, logicalId: string): string {
+  return `${LOCAL_STARTER}${stackId.slice(-12)}/${logicalId}`;
 }
 
 /** Identifies the revisions and images of the `preStart` tasks of a task. Empty if it has none. */

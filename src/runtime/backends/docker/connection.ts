@@ -12,6 +12,7 @@ import {
 } from '../../docker/index.ts';
 import type { ConnectOptions, RuntimeConnection } from '../backend.ts';
 import { createDriverContext, resumeWorld } from '../containers/connection.ts';
+import { endPreStarts } from './abandoned-pre-starts.ts';
 import { removeAbandonedRuns } from './cleanup.ts';
 import { claimHome } from './copies.ts';
 import { createPreStartTasks } from './pre-start-tasks.ts';
@@ -32,17 +33,38 @@ export async function openDocker(options: ConnectOptions): Promise<RuntimeConnec
     const { home, values } = context;
     const journaled = readJournaledContainers(options);
     await removeAbandonedRuns(daemon, options.progress);
+    await endPreStarts(context, options.world);
     let services: readonly WarmingService[] = [];
     const driver = await createDockerDriver(context, (host) => {
       services = createBackingServices({ ...options, home, values, host });
       return services;
     });
     const connection = await resumeWorld(options, driver, parseDaemonOutage, journaled);
-    Object.assign(connection, { controllers: [...connection.controllers, preStarts.controller] });
+    const { close } = connection;
+    Object.assign(connection, {
+      controllers: [...connection.controllers, preStarts.controller],
+      async close() {
+        await close();
+        if (connection.lost === undefined) await endOwnPreStarts(context, options);
+      },
+    });
     connection.warmUp = (request) => void warmUpServices(services, request).catch(driver.fail);
     return connection;
   } catch (error) {
     throw isDaemonUnusable(error) ? createDaemonUnavailableError(daemon.address, error) : error;
+  }
+}
+
+async function endOwnPreStarts(
+  context: DockerContext,
+  { world, save, progress }: ConnectOptions,
+): Promise<void> {
+  try {
+    if (await endPreStarts(context, world)) save();
+  } catch (error) {
+    const why = parseDaemonOutage(error);
+    if (why === undefined) throw error;
+    progress.note?.(`The preStart may run until the next command: ${why}`);
   }
 }
 

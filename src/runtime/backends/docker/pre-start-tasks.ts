@@ -3,7 +3,6 @@
 import {
   createEcs,
   EcsException,
-  LOCAL_STARTER,
   runLocalTask,
   type TaskDefinition,
   type TaskState,
@@ -21,7 +20,7 @@ import type { ContainerExit, TrackedTask } from '../../containers/index.ts';
 import { describeEmptyDatabase } from '../../containers/state.ts';
 import type { DockerContext } from '../../docker/index.ts';
 import type { Controller } from '../../loop/loop.ts';
-import { findPreStartDefinition } from '../../loop/pre-start-tasks.ts';
+import { findPreStartDefinition, toPreStartStarter } from '../../loop/pre-start-tasks.ts';
 import { createEcsContext } from '../../world/index.ts';
 import type { ConnectOptions } from '../backend.ts';
 
@@ -65,8 +64,7 @@ export function createPreStartTasks({ world, known, progress }: ConnectOptions):
       const id = runLocalTask(context, {
         cluster: service?.cluster ?? Object.keys(context.state.clusters)[0] ?? '',
         taskDefinition: found.definition.arn,
-        // A task that has this name ends with its stack.
-        startedBy: `${LOCAL_STARTER}${found.stack.stackId.slice(-12)}/${found.logicalId}`,
+        startedBy: toPreStartStarter(found.stack, found.logicalId),
         ...(networkConfiguration &&
           found.definition.networkMode === 'awsvpc' && { networkConfiguration }),
         ...(command.length > 0 && { overrides: toOverrides(found.definition, command) }),

@@ -4,18 +4,21 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type PreStartCommand, SECOND_MS } from '../../../base/common/index.ts';
 import {
   type ContainerExit,
+  type ContainerTask,
   findLocalCause,
   LABEL,
   readExitLog,
   type TrackedTask,
+  toContainerName,
 } from '../../containers/index.ts';
-import { inspectContainer, removeContainer } from '../client/containers.ts';
+import { inspectContainer, removeContainer, removeContainers } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { readLogTail } from '../client/output.ts';
 import type { DockerContext } from '../context.ts';
 import type { CreateContainerRequest } from './create-request.ts';
 
 const POLL_INTERVAL_MS = 200;
+const COMMAND_SUFFIX = '.pre-start';
 /** As with the `timeout` program. */
 const TIMEOUT_EXIT_CODE = 124;
 
@@ -84,6 +87,21 @@ export function runPreStart(
   return result;
 }
 
+/**
+ * Removes the containers that run a `preStart`.
+ *
+ * @param tasks - One-off tasks that run one, and tasks of services that wait for one
+ */
+export function killPreStartContainers(
+  { daemon, home }: DockerContext,
+  tasks: readonly ContainerTask[],
+): Promise<void> {
+  const names = tasks.flatMap(({ spec: { task, owner, containers } }) =>
+    containers.map(({ name }) => toContainerName(home, task, name) + (owner ? COMMAND_SUFFIX : '')),
+  );
+  return removeContainers(daemon, names, new AbortController().signal);
+}
+
 /** @param line - Where the configuration has the entry */
 function markFailure(
   { onlyHere, ...exit }: ContainerExit,
@@ -106,7 +124,7 @@ function toPreStartRequest(
 ): CreateContainerRequest {
   return {
     ...request,
-    name: `${name}.pre-start`,
+    name: name + COMMAND_SUFFIX,
     // Without the name of a container, its exit is not taken for one of the task.
     Labels: { ...Labels, [LABEL.container]: '' },
     Entrypoint: command.slice(0, 1),
