@@ -1,16 +1,11 @@
 // The route from opened stacks to their result.
 
-import {
-  buildImages,
-  reportMissingImage,
-  type UnbuiltImages,
-} from '../../deploy/containers/build-images.ts';
+import { buildImages, type UnbuiltImages } from '../../deploy/containers/build-images.ts';
 import type { ContainerPlan, PlannedBuild } from '../../deploy/containers/container-plan.ts';
 import { planContainers, reportEmulatorCrashes } from '../../deploy/containers/plan-containers.ts';
 import { markInterrupted, type StackReport } from '../../deploy/documents/result-document.ts';
 import type { OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { createRunner, isAborted } from '../../deploy/execution/run-operation.ts';
-import { lintPlannedStack } from '../../deploy/planning/check-request.ts';
 import type { RuntimeChoice } from '../../deploy/planning/choose-runtime.ts';
 import type { DeployContext, DeployPlan } from '../../deploy/planning/plan-stacks.ts';
 import { resolveSettings } from '../../deploy/planning/plan-stacks.ts';
@@ -148,7 +143,7 @@ async function buildAndRun(
     inContainers,
     planned.targets,
   );
-  const reports = startsServersEarly ? await reportMissingImages(deployment, targets, sources) : [];
+  const reports = startsServersEarly ? await checkImages(deployment, targets, sources) : [];
   if (reports.length > 0) return concludeUnbuilt(context, kind, planned, { reports }, runner);
   const building = buildImages(context, kind, targets, builds, runner);
   const warmUp = async (): Promise<void> => {
@@ -170,7 +165,7 @@ async function buildAndRun(
 }
 
 /** A base needs no image of its own to show what the update does. `check` judges each start by itself. */
-async function reportMissingImages(
+async function checkImages(
   { context, inContainers, missingImages }: ContainerDeployment,
   targets: readonly StackTarget[],
   sources: readonly ContainerPlan[],
@@ -179,19 +174,11 @@ async function reportMissingImages(
     given !== undefined || builds.length > 0 || targets[0]?.imageIds?.[image] !== undefined;
   const { base, fromAws, printsEntries } = context.request;
   if (base !== undefined || fromAws || printsEntries || sources.every(isSupplied)) return [];
-  const { addOutcomeOnAws, diagnoseMissingImages, listMissingImages } = await import(
-    './setup/missing-images.ts'
-  );
+  const { listMissingImages, reportMissingImages } = await import('./setup/missing-images.ts');
   missingImages.push(...(await listMissingImages(context, sources)));
   if (missingImages.length === 0) return [];
   const inDocker = { ...context, defaultRuntime: 'docker' } as const;
-  const findings = await diagnoseMissingImages(inDocker, targets, missingImages);
-  const reports = inContainers.all.flatMap((plan) => {
-    const { stackName } = plan.target;
-    const own = findings.filter((one) => one.stackName === stackName);
-    return own.length > 0 ? reportMissingImage(stackName, [...own, ...lintPlannedStack(plan)]) : [];
-  });
-  return addOutcomeOnAws(inDocker, targets, reports);
+  return reportMissingImages(inDocker, targets, inContainers.all, missingImages);
 }
 
 /** Runs again if an image that has crashed under emulation can be built for this machine. */

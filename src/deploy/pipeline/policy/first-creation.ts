@@ -56,7 +56,11 @@ export function markFirstCreation(
       // A command stays on a line of its own.
       const parts = finding.command === undefined ? [finding.hint, scope] : [scope, finding.hint];
       const hint = parts.filter(Boolean).join(' ');
-      if (!isDeployment || finding !== first || report.settings?.existing)
+      if (
+        !isDeployment ||
+        finding !== first ||
+        (request.assumeExisting ?? report.settings?.existing)
+      )
         return { ...finding, firstCreationOnly: true, hint };
       // In Docker, the result ends with one command for all obstacles.
       const command = request.usesProject ? undefined : extendCommand(request, reports, [OPTION]);

@@ -4,12 +4,15 @@ import { getTaskDefinition } from '../../../aws/ecs/index.ts';
 import { findBuiltImage } from '../../../aws/task-runtime/index.ts';
 import { toEnvironmentKey } from '../../../base/common/index.ts';
 import { type Finding, isErrorFinding, toFindingTarget } from '../../../base/findings/index.ts';
+import { reportMissingImage } from '../../../deploy/containers/build-images.ts';
 import type { ContainerPlan } from '../../../deploy/containers/container-plan.ts';
 import { findWantedScale } from '../../../deploy/containers/scaled-services.ts';
 import type { StackReport } from '../../../deploy/documents/result-document.ts';
 import { assignToTarget } from '../../../deploy/documents/template-paths.ts';
 import { findActiveService, listStackServices } from '../../../deploy/outcomes/stack-services.ts';
-import { canWaive } from '../../../deploy/pipeline/policy/first-creation.ts';
+import { canWaive, relaxCreationFaults } from '../../../deploy/pipeline/policy/first-creation.ts';
+import { lintPlannedStack } from '../../../deploy/planning/check-request.ts';
+import type { StackPlan } from '../../../deploy/planning/plan-deploy.ts';
 import { type DeployContext, resolveSettings } from '../../../deploy/planning/plan-stacks.ts';
 import { addPredictions } from '../../../deploy/prediction/predict.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
@@ -69,14 +72,37 @@ export async function listMissingImages(
   return missing;
 }
 
-/** Returns a finding for each missing image that an essential container of a new task would need. */
-export async function diagnoseMissingImages(
+/** Reports each stack in which an essential container of a new task would need a missing image. */
+export async function reportMissingImages(
   context: DeployContext,
   targets: readonly StackTarget[],
+  plans: readonly StackPlan[],
   missing: readonly MissingImage[],
-): Promise<readonly Finding[]> {
+): Promise<readonly StackReport[]> {
   const rehearsal = await rehearse(context, targets, { disableRollback: true });
   if (rehearsal === undefined || hasOwnFault(rehearsal)) return [];
+  const findings = diagnoseMissingImages(context, rehearsal, missing);
+  const reports = plans.flatMap((plan) => {
+    const { stackName } = plan.target;
+    const own = findings.filter((one) => one.stackName === stackName);
+    const rehearsed = rehearsal.done.find(({ result }) => result.stackName === stackName);
+    if (own.length === 0 || rehearsed === undefined) return [];
+    // An error in the template counts only if the deployment fails, as it does with the image.
+    const fails = rehearsed.findings.some(isErrorFinding);
+    const linted = lintPlannedStack(plan);
+    const relaxed = relaxCreationFaults({ ...rehearsed, findings: linted, assumptions: [] });
+    const others = relaxed.findings.filter((one) => fails || !isErrorFinding(one));
+    const { settings, assumptions } = relaxed;
+    return { ...reportMissingImage(stackName, [...own, ...others]), settings, assumptions };
+  });
+  return addOutcomeOnAws(context, targets, reports);
+}
+
+function diagnoseMissingImages(
+  context: DeployContext,
+  rehearsal: Rehearsal,
+  missing: readonly MissingImage[],
+): readonly Finding[] {
   const started = listStartedServices(context, rehearsal);
   return missing.flatMap(({ source, isPlaceholder, problem, hint }) => {
     const { name, image, owner, logicalId: definition } = source;
@@ -111,7 +137,7 @@ export async function diagnoseMissingImages(
 }
 
 /** Adds the outcome on AWS, where the images are assumed to exist and to start. */
-export async function addOutcomeOnAws(
+async function addOutcomeOnAws(
   context: DeployContext,
   targets: readonly StackTarget[],
   reports: readonly StackReport[],
