@@ -3,6 +3,8 @@ import {
   type FindingResult,
   findOwningStack,
   getCombinedVerdict,
+  isNewFault,
+  isUpdateCost,
   judgeResult,
   type ResultDocument,
   type StackResult,
@@ -10,7 +12,8 @@ import {
 } from '../../output/result/index.ts';
 import { isDeployed } from '../outcomes/stack-outcome.ts';
 import type { Outcome } from '../requests/index.ts';
-import { markAge } from './new-findings.ts';
+import { identifySubject } from './finding-identity.ts';
+import { type BaseRun, markAge } from './new-findings.ts';
 
 /** Why some stacks of a base cannot be updated. */
 export interface InvalidBase {
@@ -47,6 +50,28 @@ function isLeftUnchanged(stack: StackResult): boolean {
   if (!['invalid', 'failed', 'would-hang'].includes(getCombinedVerdict(stack))) return false;
   if (stack.operation === null) return stack.failure !== null;
   return !/^(CREATE|UPDATE)_COMPLETE/.test((stack.onAws ?? stack).status ?? '');
+}
+
+/**
+ * Selects the faults of the commits that never deployed, for which the change is not to blame. Data
+ * loss and downtime are not among them, because the change sets those off.
+ *
+ * @param updates - From the deployed versions to the named base
+ * @param direct - From the named base to the change. A fault that is new there belongs to the change
+ */
+export function selectInheritedFaults(
+  updates: readonly Outcome[],
+  direct: Outcome,
+): readonly BaseRun[] {
+  const { diagnosis, stacks } = direct.result;
+  const own = diagnosis.filter(isNewFault).map((one) => identifySubject(one, stacks));
+  return updates.map(({ result }) => ({
+    stacks: result.stacks,
+    diagnosis: result.diagnosis
+      .filter((one) => !isUpdateCost(one) && !own.includes(identifySubject(one, result.stacks)))
+      // The update of the base has repeated the request, as that of the change does.
+      .map(({ firstCreationOnly, ...fault }) => fault),
+  }));
 }
 
 /** Turns the outcome of the base into that of an update that was never tried. */
@@ -125,7 +150,7 @@ export function createAncestorWarning(
   return {
     ...createBaseWarning(stackName, invalid, target),
     title: `The base ${target} did not deploy, so the change was compared with its ancestor ${commit.slice(0, 12)}`,
-    hint: 'The change includes the commits since then. If another version is deployed, use that as the base. If the base was deployed in another way, check without --only-new.',
+    hint: 'The update includes the commits since then. If another version is deployed, use that as the base. If the base was deployed in another way, check without --only-new.',
   };
 }
 

@@ -103,7 +103,9 @@ function findReplacementConflicts(
 }
 
 function locateProperty(finding: Finding, { compiled }: LocatedPlan): Finding {
-  const own = finding.where?.path;
+  // After its rollback, a nested stack lacks the resource that the update has added.
+  const isAdded = !finding.where && finding.cause !== undefined && finding.logicalId !== null;
+  const own = isAdded ? ['Resources', String(finding.logicalId)] : finding.where?.path;
   const path = own?.[2] === 'Properties' ? own : finding.cause?.detail?.templatePath;
   if (path !== undefined) return { ...finding, where: { ...compiled.locate(path), path } };
   const source = own?.length === 2 && compiled.model.resources[String(own[1])]?.source;

@@ -76,6 +76,8 @@ export interface Versions {
     readonly stacks: OpenedInputs['stacks'];
     readonly unreadable: readonly InvalidBase[];
     readonly warnings: readonly FindingResult[];
+    /** Returns what the update from `base` to these stacks has found. */
+    listUpdates(): Promise<readonly BaseRun[]>;
   };
   /** Stops at an invalid base, even if `onlyNew` allows the creation of its stacks. */
   readonly needsValid?: boolean;

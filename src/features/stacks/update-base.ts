@@ -220,6 +220,7 @@ async function collectBaseFindings(
       await examineBase(workspace, undeployed.stacks, comparison),
       ...undeployed.unreadable.map((one) => one.result),
     );
+  if (undeployed && hasUnmatched()) runs.unshift(...(await undeployed.listUpdates()));
   return runs;
 }
 

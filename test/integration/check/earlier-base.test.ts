@@ -172,6 +172,12 @@ describe('check --only-new after a failed update', () => {
     assert.equal(checkChange(t, [FIRST, withTable('id', 'other'), FAILING], FIRST).code, 1);
   });
 
+  test('blocks a repair that fails in the same way as the base', (t) => {
+    const { code, introduced } = checkChange(t, [FIRST, FAILING], withTable('other', 'orders'));
+    assert.equal(code, 1);
+    assert.ok(introduced.some((one) => one.endsWith(' Orders')));
+  });
+
   test('checks the revert of another stack, which was deployed, as an update', (t) => {
     const first = { web: FIRST, jobs: withTable('id') };
     const history = [first, { web: FAILING, jobs: withTable('sku') }];

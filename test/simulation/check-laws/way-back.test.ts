@@ -94,3 +94,47 @@ describe('the revert of a change that deploys is an update, even after a failed 
     });
   }
 });
+
+/** Each fails only as an update: the name is taken, or the named table would be replaced. */
+const UNDEPLOYED: readonly Edit[] = [
+  changeTableKey,
+  ({ resources }) => {
+    resources['Jobs'] = resources['Queue'] ?? assert.fail('The application has a queue');
+    Reflect.deleteProperty(resources, 'Queue');
+  },
+];
+
+describe('a repair is not blamed for another failure of its base, but for the data loss that it sets off', () => {
+  for (const seed of listSeeds(SEEDS / 25)) {
+    test(`SEED=${seed}`, (t) => {
+      const { one, anyLayout } = createChooser(seed);
+      const layout = anyLayout();
+      const addQueue: Edit = ({ resources }) => {
+        resources['Queue'] = {
+          tier: 'service',
+          Type: 'AWS::SQS::Queue',
+          Properties: { QueueName: 'jobs' },
+        };
+      };
+      const generate = (...edits: readonly Edit[]) =>
+        generateProject({ name: 'shop', layout, edits: [nameTable, addQueue, ...edits] });
+      const earlier = one(UNDEPLOYED);
+      const repaired = getFault(one(['lost permission', 'closed port', 'task size'])).apply;
+      const history = [generate(), generate(earlier, repaired)];
+
+      const { result } = checkHistory(t, [...history, generate(earlier)]);
+      assert.deepEqual(
+        listNewCodes(result).filter((code) => code !== 'DATA-LOSS'),
+        [],
+      );
+      const errors = result.diagnosis.filter(({ severity }) => severity === 'error');
+      if (result.diagnosis.some(({ code }) => code === 'BASE-FAILED'))
+        assert.deepEqual([errors.length > 0, result.failsLikeBase], [true, true]);
+      assert.ok(result.diagnosis.every((it) => it.code !== 'DATA-LOSS' || it.introduced));
+
+      const added = getFault('health check timeout');
+      const blocked = checkHistory(t, [...history, generate(earlier, added.apply)]);
+      assert.ok(listNewCodes(blocked.result).includes(added.code));
+    });
+  }
+});

@@ -6,8 +6,9 @@ import {
   createBaseWarning,
   type InvalidBase,
   listFailedUpdates,
+  selectInheritedFaults,
 } from '../../../deploy/pipeline/base-failure.ts';
-import { isBaseNote } from '../../../deploy/pipeline/new-findings.ts';
+import { type BaseRun, isBaseNote } from '../../../deploy/pipeline/new-findings.ts';
 import type { Outcome } from '../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import {
@@ -32,6 +33,8 @@ export interface DeployedVersions {
   readonly base: GroupBase;
   /** One for each stack that differs from the named base. */
   readonly warnings: readonly FindingResult[];
+  /** Returns the faults that the named base has as an update of these versions. */
+  listUpdates?(): Promise<readonly BaseRun[]>;
 }
 
 export interface Attempt extends DeployedVersions {
@@ -68,6 +71,8 @@ interface Replay {
   readonly deployed: GroupBase;
   /** The stacks that lack the latest version. */
   readonly failed: readonly FailedUpdate[];
+  /** Those of the last update. */
+  readonly outcomes: readonly Outcome[];
 }
 
 /** Updates what is deployed, as far as the history shows. The history is read only in doubt. */
@@ -102,7 +107,7 @@ export async function updateDeployed(change: GroupChange): Promise<Outcome> {
   return { interrupted, result: { ...result, assumptions: [...result.assumptions, assumption] } };
 }
 
-/** A failed update has not yet deleted or replaced anything. Its repair does. */
+/** A failed update has not yet deleted or replaced anything. Its repair does, or fails for another of its faults. */
 async function findPendingLoss(attempt: Attempt, change: GroupChange): Promise<Outcome> {
   const { outcome } = attempt;
   const { diagnosis, stacks } = outcome.result;
@@ -119,7 +124,9 @@ async function findPendingLoss(attempt: Attempt, change: GroupChange): Promise<O
   const losesData = earlier.result.diagnosis.some(
     (one) => isNewFault(one) && one.code === 'DATA-LOSS',
   );
-  return earlier.interrupted || losesData ? earlier : outcome;
+  const errors = earlier.result.diagnosis.filter(({ severity }) => severity === 'error');
+  const stillFails = errors.length > 0 && !errors.some(isNewError);
+  return earlier.interrupted || losesData || stillFails ? earlier : outcome;
 }
 
 /**
@@ -211,7 +218,7 @@ function staysInvalid(attempt: Attempt): boolean {
 
 /** @returns undefined if no valid ancestor can be reproduced */
 async function updateValidAncestor(
-  { invalid }: Attempt,
+  { invalid, outcome }: Attempt,
   change: GroupChange,
 ): Promise<Attempt | undefined> {
   const { base, head, ancestors, target, hasApp } = change;
@@ -226,7 +233,10 @@ async function updateValidAncestor(
       createAncestorWarning(one.stackName, invalid, target, commit),
     );
     const mixed = mixBases(base, older, listNames(invalid), head);
-    const attempt = await change.update({ base: mixed, warnings }, true);
+    const replay = (to: readonly StackTarget[]) => change.replay(mixed, to);
+    const listUpdates = async () =>
+      selectInheritedFaults(await deployEachStack(base.stacks, replay), outcome);
+    const attempt = await change.update({ base: mixed, warnings, listUpdates }, true);
     if (attempt.outcome.interrupted || attempt.invalid.length === 0) return { ...attempt, commit };
     ancestors.unusable.add(key);
   }
@@ -307,8 +317,8 @@ async function updateRevertedBase(
 
 /** Updates each failed stack from the version to which it rolled back. */
 async function updateBefore(
-  { base, warnings: others }: Attempt,
-  { deployed, failed }: Replay,
+  { base, warnings: others, outcome }: Attempt,
+  { deployed, failed, outcomes }: Replay,
   { head, target, update }: GroupChange,
 ): Promise<Outcome> {
   const names = listNames(failed);
@@ -318,7 +328,9 @@ async function updateBefore(
       stackNames.map((name) => createAncestorWarning(name, failed, target, commit)),
     ),
   ];
-  return (await update({ base: mixBases(base, deployed, names, head), warnings })).outcome;
+  const listUpdates = async () => selectInheritedFaults(outcomes, outcome);
+  const mixed = mixBases(base, deployed, names, head);
+  return (await update({ base: mixed, warnings, listUpdates })).outcome;
 }
 
 /** Updates the earliest commit to each later one, and then to the base. A failed stack rolls back. */
@@ -348,7 +360,7 @@ async function replayCommits(
       })),
     );
     const versions = [...next.stacks, ...change.head];
-    state = { failed, deployed: mixBases(next, deployed, listNames(failed), versions) };
+    state = { failed, outcomes, deployed: mixBases(next, deployed, listNames(failed), versions) };
   }
   return state;
 }

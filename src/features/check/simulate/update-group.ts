@@ -190,7 +190,7 @@ async function updateFrom(
 }
 
 function selectVersions(
-  { base, warnings }: DeployedVersions,
+  { base, warnings, listUpdates = async () => [] }: DeployedVersions,
   { change, inputs, group, named, head }: GroupUpdate,
 ): Versions {
   const { isGiven, revision, sources } = change.base;
@@ -208,7 +208,9 @@ function selectVersions(
     unreadable,
     directories: listDirectories(change),
     cacheOwner: sources,
-    ...(warnings.length > 0 && { undeployed: { ...narrowBase(named, group, head), warnings } }),
+    ...(warnings.length > 0 && {
+      undeployed: { ...narrowBase(named, group, head), warnings, listUpdates },
+    }),
   };
 }
 
