@@ -1,7 +1,7 @@
 /**
  * Records the fixtures of a release in `test/fixtures/state/<directory>/`, by default all of them:
  *
- *   scripts/with-kubernetes.sh node dist/lib/scripts/record-state.js \
+ *   scripts/with-servers.sh scripts/with-kubernetes.sh node dist/lib/scripts/record-state.js \
  *     <release>/bin/overcast-cfn.js <directory> [fixture…]
  */
 import assert from 'node:assert/strict';
@@ -22,6 +22,7 @@ import { recordFindings } from './record/findings.ts';
 import { recordMigration } from './record/migration.ts';
 import { openRecording, type Recording } from './record/recording.ts';
 import { recordServed } from './record/served.ts';
+import { recordServers, recordStoppedServers } from './record/servers.ts';
 
 const SIMULATED = '--runtime simulation --scenario scenario.yml';
 const STORED = '--parameter-overrides Revision=stored --no-execute --change-set next';
@@ -53,6 +54,8 @@ const RECORDERS: { readonly [name: string]: (recording: Recording) => Promise<vo
   docker: recordDocker,
   'docker-data': recordDockerData,
   stopped: recordStopped,
+  servers: recordServers,
+  'servers-stopped': recordStoppedServers,
   interrupted: recordInterrupted,
   kubernetes: recordKubernetes,
 };

@@ -11,7 +11,10 @@ import { ensureStandIn } from '../../test/docker/stand-ins.ts';
 import type { Recording } from './recording.ts';
 
 const DEPLOY = 'deploy service.yml --stack-name app --no-predict --runtime';
-const MACHINE = { 'overcast-cfn.state-folder': '.overcast-cfn', 'overcast-cfn.host': 'host' };
+export const MACHINE = {
+  'overcast-cfn.state-folder': '.overcast-cfn',
+  'overcast-cfn.host': 'host',
+};
 
 export async function recordDocker(recording: Recording): Promise<void> {
   await buildImages();
@@ -88,7 +91,7 @@ async function buildImages(): Promise<void> {
   await buildFixtureImage();
 }
 
-function runDocker(...args: readonly string[]): string {
+export function runDocker(...args: readonly string[]): string {
   return execFileSync('docker', args, { encoding: 'utf8' });
 }
 
@@ -96,12 +99,12 @@ function toFilter({ project }: Recording): string {
   return `label=overcast-cfn.state-folder=${join(project, '.overcast-cfn')}`;
 }
 
-function inspectVolumes(recording: Recording): readonly VolumeInspectInfo[] {
+export function inspectVolumes(recording: Recording): readonly VolumeInspectInfo[] {
   const names = runDocker('volume', 'ls', '--quiet', '--filter', toFilter(recording));
   return JSON.parse(runDocker('volume', 'inspect', ...(names.match(/\S+/g) ?? [])));
 }
 
-function listContainers(recording: Recording): string[] {
+export function listContainers(recording: Recording): string[] {
   return (
     runDocker('ps', '--format', '{{.Names}}', '--filter', toFilter(recording)).match(/\S+/g) ?? []
   );

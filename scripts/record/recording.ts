@@ -36,6 +36,7 @@ export interface Recording {
   run(args: string): Promise<string>;
   /** Copies a directory of the project to the fixture. */
   save(path: string, name?: string): void;
+  saveFile(name: string, content: string | Buffer): void;
   saveJson(name: string, value: unknown): void;
   /** Saves the state directory, and what the release lists for the stack `app`. */
   saveState(): Promise<void>;
@@ -71,12 +72,12 @@ export function openRecording(bin: string, target: string): Recording {
       cpSync(join(project, path), join(target, name), { recursive: true, filter });
       renameFiles(join(target, name), '.gitignore', STORED_GITIGNORE);
     },
-    saveJson(name, value) {
-      const text = JSON.stringify(value);
-      rejectMachinePath(name, text);
+    saveFile(name, content) {
+      rejectMachinePath(name, content.toString());
       mkdirSync(target, { recursive: true });
-      writeFileSync(join(target, name), text);
+      writeFileSync(join(target, name), content);
     },
+    saveJson: (name, value) => recording.saveFile(name, JSON.stringify(value)),
     async saveState() {
       recording.save('.overcast-cfn', 'state');
       const listings: { [command: string]: unknown } = {};

@@ -65,6 +65,7 @@ test('each release has fixtures', () => {
     'format-12-0.7.0',
     'format-12-0.8.0',
     'format-12-0.9.0',
+    'format-12-0.10.0',
   ])
     assert(FORMATS.includes(format), format);
 });

@@ -62,6 +62,7 @@ export function connectToEmulator(printed: string) {
   const toPath = (name: string) => `/uploads/a%20%C3%A9/${name}`;
   return {
     call,
+    read: async (key: string) => (await send('s3', `/uploads/${key}`)).text(),
     async write(name: string) {
       await call('dynamodb', 'DynamoDB_20120810.PutItem', {
         TableName: 'notes',
