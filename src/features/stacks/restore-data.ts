@@ -103,7 +103,7 @@ function selectReceiver(
   throw new UserError(
     'InvalidOption',
     isRefused
-      ? `${name} is not a deployed resource that can hold the data of ${volume.logicalId}`
+      ? `${name} is not a deployed resource that can hold this data`
       : `Cannot tell which resource gets the data of ${volume.logicalId}`,
     { hint: describeReceivers(volume, all) },
   );
