@@ -55,3 +55,24 @@ describe('a canceled preStart ends before its successor starts', { concurrency: 
         assert.doesNotMatch(stdout, /"severity": "(error|warning)"/);
       });
 });
+
+test('the rollback of a canceled update gives its preStart task no time to go on', async (t) => {
+  const cli = createDockerCli(t);
+  const name = await image(t, KEEP_RUNNING);
+  const line = "trap 'sleep 3; echo row$((1 + 1))' TERM; echo row$((0 + 1)); sleep 600 & wait";
+  const resources = `  Migrate:
+    Type: AWS::ECS::TaskDefinition
+    Properties: { ContainerDefinitions: [{ Name: migrate, Memory: 64, Image: '${name}', Command: ${JSON.stringify(['sh', '-c', line])} }] }`;
+  cli.write('web.yml', buildTemplate(name, { resources }));
+  assert.equal((await cli.run(DEPLOY)).code, 0);
+
+  cli.write('web.yml', buildTemplate(name, { resources, container: 'StopTimeout: 2' }));
+  cli.write('overcast-cfn.yml', 'containers: { app: { preStart: { task: Migrate } } }');
+  const update = cli.begin(`${DEPLOY} --follow`);
+  const cancel = (text: unknown) => String(text).includes('row1') && update.child.kill('SIGINT');
+  update.child.stdout?.on('data', cancel);
+  update.child.stderr?.on('data', cancel);
+  const { code, stdout, stderr } = await update.ended;
+  assert.equal(code, 130, stderr);
+  assert.doesNotMatch(stdout + stderr, /row2/);
+});

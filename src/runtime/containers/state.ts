@@ -241,6 +241,8 @@ export interface ContainerTask {
   endsAtMs?: EpochMs;
   /** Set if it is stopped while it is idle and fails its health checks, so it has no work to finish. */
   hasFailedEarly?: true;
+  /** Set for a `preStart` task that nothing waits for. It gets no time to go on writing. */
+  isCanceled?: true;
   /** Set if one of its containers stopped while no command was running. */
   wasFoundStopped?: true;
   /** Set while it waits for other tasks to start first. */

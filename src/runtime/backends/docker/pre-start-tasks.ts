@@ -96,6 +96,8 @@ export function createPreStartTasks({ world, known, progress }: ConnectOptions):
     const isLate = world.nowMs >= untilMs && !hasEnded;
     const isCanceled = tracked.ending.signal.aborted;
     if (stopped === undefined) {
+      const running = world.docker[tracked.env]?.tasks[id];
+      if (running && isCanceled && !hasEnded) running.isCanceled = true;
       if ((isLate || isCanceled) && context.state.tasks[id]?.stop === null)
         createEcs(context).stopTask({ task: id, reason: 'Its service no longer waits for it' });
       return undefined;

@@ -178,8 +178,9 @@ async function stopIfRunning(
   const isReady = await isCheckedOnWrongPort(task, task.containers[name]?.healthOutput ?? '', () =>
     readSocketTable(context.daemon, dockerName, closing),
   );
-  const seconds =
+  const graceSeconds =
     task.hasFailedEarly || task.isProbed ? 1 : (stopTimeoutSeconds ?? STOP_TIMEOUT_SECONDS);
+  const seconds = task.isCanceled ? 0 : graceSeconds;
   // Messages about the shutdown would hide why the task failed its health checks.
   const isFailing = task.hasFailedEarly || [...targets.values()].some((one) => one.isFailing);
   const logTail = isFailing
