@@ -3,7 +3,7 @@ import { addMs, type EpochMs } from '../../base/common/index.ts';
 import type { AppRunnerOperation } from '../../base/events/index.ts';
 import type { DelayedProbeResult } from '../elbv2/index.ts';
 import type { TaskObservation } from '../task-runtime/index.ts';
-import { recordServiceEvent } from './context.ts';
+import { type AppRunnerContext, recordServiceEvent } from './context.ts';
 import { applyDelayedResult, runDueChecks } from './health-checks.ts';
 import {
   applyObservation,
@@ -80,8 +80,9 @@ function listLiveInstances({ instances }: AppRunnerService, { id }: Revision) {
   return instances.filter(({ revision, status }) => revision.id === id && status !== 'stopping');
 }
 
-function getSize(
-  context: ControllerContext,
+/** Returns the number of instances that a revision must have. */
+export function getSize(
+  context: AppRunnerContext,
   { trial }: AppRunnerService,
   { settings }: Revision,
 ): number {

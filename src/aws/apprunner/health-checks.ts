@@ -1,9 +1,9 @@
-import { addMs, type EpochMs, SECOND_MS } from '../../base/common/index.ts';
-import type { DelayedProbeResult, ProbeResult } from '../elbv2/index.ts';
+import { addMs, type EpochMs, SECOND_MS, type TaskId } from '../../base/common/index.ts';
+import type { DelayedProbeResult, ProbeResult, TargetCheck } from '../elbv2/index.ts';
 import { recordAssumption } from './context.ts';
 import { apprunnerFailures } from './failures.ts';
 import { type ControllerContext, recordFailure, scheduleCheck, stopInstance } from './instances.ts';
-import type { AppRunnerService, Instance } from './model.ts';
+import type { AppRunnerService, AppRunnerState, Instance } from './model.ts';
 import { readHealthCheck, readPort } from './settings.ts';
 import { CONTAINER_NAME, findInstance } from './workload.ts';
 
@@ -14,25 +14,38 @@ export function runDueChecks(context: ControllerContext, service: AppRunnerServi
   const { nowMs, probe } = context;
   for (const instance of service.instances) {
     if (instance.checkAtMs === null || instance.checkAtMs > nowMs) continue;
-    const { settings } = instance.revision;
-    const { protocol, path, timeoutSeconds } = readHealthCheck(settings);
-    const timeoutMs = timeoutSeconds * SECOND_MS;
+    const check = toInstanceCheck(service, instance);
     // Checks again if the response is lost, as it is when the command ends.
-    instance.checkAtMs = addMs(nowMs, timeoutMs + SECOND_MS);
-    const result = probe.send({
-      task: instance.id,
-      targetGroup: service.arn,
-      subject: `Instances of App Runner service ${service.name}`,
-      container: CONTAINER_NAME,
-      port: readPort(settings),
-      request:
-        protocol === 'TCP'
-          ? { protocol, path: '', codes: '' }
-          : { protocol, path, codes: PASSING_CODES },
-      timeoutMs,
-    });
+    instance.checkAtMs = addMs(nowMs, check.timeoutMs + SECOND_MS);
+    const result = probe.send(check);
     if (result !== undefined) applyResult(context, service, instance, result, nowMs);
   }
+}
+
+/** Checks a real instance now. A failure counts only if a scheduled check was due. */
+export function probeInstance(
+  state: AppRunnerState | undefined,
+  probe: ControllerContext['probe'],
+  id: TaskId,
+): void {
+  const found = state && findInstance(state, id);
+  if (found) probe.send(toInstanceCheck(found.service, found.instance));
+}
+
+function toInstanceCheck(service: AppRunnerService, { id, revision }: Instance): TargetCheck {
+  const { protocol, path, timeoutSeconds } = readHealthCheck(revision.settings);
+  return {
+    task: id,
+    targetGroup: service.arn,
+    subject: `Instances of App Runner service ${service.name}`,
+    container: CONTAINER_NAME,
+    port: readPort(revision.settings),
+    request:
+      protocol === 'TCP'
+        ? { protocol, path: '', codes: '' }
+        : { protocol, path, codes: PASSING_CODES },
+    timeoutMs: timeoutSeconds * SECOND_MS,
+  };
 }
 
 export function applyDelayedResult(
@@ -83,6 +96,7 @@ function applyResult(
       message: protocol === 'HTTP' ? `${message} [Path: '${path}']` : message,
       detail: { ...detail, values: { ...detail.values, path, response } },
     });
+    context.runtime.reportUnhealthy?.(instance.id);
     stopInstance(context, instance);
     return;
   }

@@ -9,12 +9,14 @@ export { findBlockedConnections, findInstanceConnections } from './connections.t
 export { type AppRunnerAccount, type AppRunnerContext, createAppRunnerContext } from './context.ts';
 export {
   getAppRunnerDueMs,
+  getSize,
   stepAppRunner,
   takeInstanceObservations,
   takeInstanceProbeResults,
 } from './controller.ts';
 export { AppRunnerException } from './exception.ts';
 export { apprunnerFailures } from './failures.ts';
+export { probeInstance } from './health-checks.ts';
 export {
   generateDomainName,
   generateIngressArn,

@@ -18,7 +18,7 @@ import { TIMINGS } from './timing.ts';
 import { createInstanceSpec, findInstance } from './workload.ts';
 
 export interface ControllerContext extends AppRunnerContext {
-  readonly runtime: Pick<TaskRuntime, 'start' | 'stop' | 'isStillUp'>;
+  readonly runtime: Pick<TaskRuntime, 'start' | 'stop' | 'isStillUp' | 'reportUnhealthy'>;
   readonly probe: Pick<TargetProbe, 'send' | 'isRealTime'>;
 }
 

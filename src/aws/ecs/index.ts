@@ -40,6 +40,7 @@ export {
   type RolloutCounts,
   type RolloutTasks,
 } from './deployments/rollout-counts.ts';
+export { computeDesiredCount } from './deployments/task-set.ts';
 export { getTotalBakeMinutes } from './deployments/traffic-shifting.ts';
 export { assertDirectRequest } from './direct-requests.ts';
 export type { Ecs } from './ecs.ts';

@@ -45,6 +45,7 @@ export {
   getDrainingMs,
   getTargetHealthCheck,
   type LoadBalancingContext,
+  probeTargets,
   recheckIdleTargets,
   registerTarget,
   stepLoadBalancing,

@@ -145,6 +145,18 @@ export function stepLoadBalancing(context: LoadBalancingContext): void {
   }
 }
 
+/** Checks the targets of a real container now. The results change neither their state nor their schedule. */
+export function probeTargets(context: LoadBalancingContext, task: TaskId): void {
+  for (const [targetGroup, { [task]: target }] of Object.entries(context.state.targets)) {
+    const key = { task, targetGroup };
+    // A new target still gets its early checks.
+    const isNew = target?.early !== undefined && target.early.scheduled === undefined;
+    if (target === undefined || isNew || isUnused(context.store, key, target)) continue;
+    const settings = getTargetHealthCheck(context.store, targetGroup, target.check);
+    sendCheck(context, key, target, settings, describeEarlyCheck(settings));
+  }
+}
+
 export function delayTargetChecks(
   { targets, due }: LoadBalancingState,
   ms: number,

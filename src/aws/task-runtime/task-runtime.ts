@@ -83,6 +83,8 @@ export interface TaskRuntime {
   hasQueuedTasks?(deployment: string): boolean;
   /** Only for real containers, whose failures take real time to repeat. */
   describeFailure?(task: TaskId): FailureSigns | undefined;
+  /** Tells a runtime of real containers that a task has failed its health checks, and will be replaced. */
+  reportUnhealthy?(task: TaskId): void;
   /** Whether future tasks will have the same outcome as the most recently stopped one. */
   isOutcomeRepeatable(group: WorkloadGroup): boolean;
   /** `start` and `stop` return immediately. The outcome arrives as observations. */

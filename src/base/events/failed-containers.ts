@@ -59,10 +59,13 @@ export function omitEarlierTasks(view: ServiceView, record: EventRecord): Servic
   const started = view.deployments.filter(({ createdAtMs }) => createdAtMs >= sinceMs);
   if (started.length === 0 && record.startedAtMs === undefined) return view;
   const current = started.length > 0 ? started : view.deployments;
+  // A command finds the crash of a container only when it starts, however long ago that was.
+  const isOldFailure = (task: TaskView) => record.startedAtMs !== undefined && isFailedTask(task);
   const tasks = view.tasks.filter(
-    ({ deployment, stoppingAtMs, stoppedAtMs }) =>
-      current.some(({ id }) => id === deployment) ||
-      (stoppingAtMs ?? stoppedAtMs ?? Number.POSITIVE_INFINITY) > sinceMs,
+    (task) =>
+      current.some(({ id }) => id === task.deployment) ||
+      ((task.stoppingAtMs ?? task.stoppedAtMs ?? Number.POSITIVE_INFINITY) > sinceMs &&
+        !isOldFailure(task)),
   );
   return { ...view, tasks };
 }

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { observeInputs, UserError } from '../../base/common/index.ts';
 import { relative } from '../../base/host/index.ts';
 import type { DeployRequest } from '../../features/index.ts';
@@ -34,6 +36,10 @@ export async function runWatch(
   const note = (text: string) => terminal.stderr.write(`${sanitizeText(text)}\n`);
   const request = resolveAppSources(given);
   const hasApp = request.app !== undefined;
+  if (!hasApp && existsSync(join(request.target, 'manifest.json')))
+    note(
+      `note: ${request.target} is an assembly, so an edit of the app or its assets needs a new synthesis. To synthesize after each edit, pass the directory of cdk.json`,
+    );
   const reports = (flags.report ?? []).flatMap(({ file }) => file ?? []);
   const outputs = [
     ...reports,

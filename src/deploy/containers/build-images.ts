@@ -12,7 +12,7 @@ import type { StackTarget } from '../targets/targets.ts';
 import { attributeFailure, type FailedBuild } from './build-failures.ts';
 import { describeFailedBuild } from './build-findings.ts';
 import type { PlannedBuild } from './container-plan.ts';
-import type { ContainerRunner } from './watcher.ts';
+import type { ContainerRunner } from './stack-waiter.ts';
 
 export interface UnbuiltImages {
   readonly reports: readonly StackReport[];

@@ -12,10 +12,8 @@ import {
   type EcsContext,
   EcsException,
   findNextDeployment,
-  type Hang,
   keepOnlyTaskSet,
   type Rollout,
-  type RolloutStatus,
   type ServiceState,
   startReplacementTaskSet,
   stopServiceDeployment,
@@ -27,18 +25,23 @@ import {
   type TaskDefinitionArn,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
-import { type FailureCause, listEventsOfType } from '../../base/events/index.ts';
+import type { FailureCause } from '../../base/events/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
-import { getWaitLimitMs } from '../../cloudformation/resources/providers.ts';
 import type { SoundVersion } from '../../runtime/containers/index.ts';
 import { createEcsContext, getAccount, type World } from '../../runtime/world/index.ts';
 import { diagnoseLocalProblems, diagnoseOutage, diagnoseRejection } from '../outcomes/findings.ts';
 import { findActiveService, type StackService } from '../outcomes/stack-services.ts';
 import { describePlanChanges } from './outdated-findings.ts';
 import { findSuccessor, type OutdatedService } from './outdated-services.ts';
+import {
+  followAppRunnerDeployment,
+  followRollout,
+  type StartedDeployment,
+} from './service-version.ts';
+import { createServiceWatch, type JudgedService } from './service-watch.ts';
+import type { StackWaiter } from './stack-waiter.ts';
 import { prepareTaskStart, type TaskStart } from './task-start.ts';
-import type { StackWaiter } from './watcher.ts';
-import { isAtRest, recordUnprovenTasks, watchTasks } from './watcher.ts';
+import { type DeploymentWatches, watchServices } from './watcher.ts';
 
 /** Why a service did not run its new images. */
 export interface ForcedFailure {
@@ -50,10 +53,8 @@ export interface ForcedFailure {
 }
 
 /** A deployment of an ECS or App Runner service. */
-interface Deployment {
+interface Deployment extends StartedDeployment {
   readonly rollout?: Rollout;
-  getState(): RolloutStatus['state'];
-  findHang(): Hang | undefined;
   /** Called when the new version has passed. */
   complete?(): void;
   /** Returns to the images that worked. */
@@ -63,9 +64,10 @@ interface Deployment {
 /** Resolves when the new tasks have passed their watch, or when the rollback has begun. */
 export async function forceDeployment(
   waiter: StackWaiter,
+  watches: DeploymentWatches,
   service: OutdatedService,
 ): Promise<ForcedFailure | undefined> {
-  const { world, stack: root, stabilizing, watching, note, isCutOff } = waiter;
+  const { world, stabilizing, note } = waiter;
   const { stack, logicalId, arn } = service;
   const ecs = createEcs(createEcsContext(world, toEnvironmentKey(stack.place)));
   const task = prepareTaskStart(world, service);
@@ -81,68 +83,46 @@ export async function forceDeployment(
       findings: diagnoseRejection(world, service, deployment),
     };
   }
-  const limitMs =
-    world.nowMs + getWaitLimitMs(stabilizing, stack.resources[logicalId]?.properties ?? {});
-  const isLate = (extraMs = 0): boolean => world.nowMs >= limitMs + extraMs + ecs.getDelayMs(arn);
-  const hasFailed = (): boolean =>
-    ['failed', 'rolling-back'].includes(deployment.getState()) ||
-    (stabilizing.giveUpOn !== 'nothing' &&
-      (task.keepsFailing() || deployment.findHang() !== undefined));
-  const isReady = (): boolean => deployment.getState() === 'steady' && task.isReady();
-
-  await waiter.until(() => hasFailed() || isReady() || isLate());
-  if (isReady() && watching?.ageMs && !isCutOff()) {
-    note?.(
-      `${logicalId} runs the new version. Watching its containers (Ctrl-C ends the wait, and --no-predict skips it)`,
-    );
-    watching.start();
-    await watchTasks(waiter, {
-      ages: watching,
-      service: arn,
-      isReady: () => isReady() && isAtRest(world, root),
-      shouldStop: () => hasFailed() || watching.isCanceled() || isLate(watching.ageMs),
-    });
-    watching.stop();
-    if (!hasFailed()) recordUnprovenTasks(waiter, arn);
-  }
-  if (isCutOff()) return undefined;
-  if (isReady() && !hasFailed()) return void deployment.complete?.();
-  const failure = describeFailure(world, ecs, service, task, deployment);
-  const isOpen = !hasFailed() && !stabilizing.isSet;
+  const watch = createServiceWatch(waiter, service, {
+    ages: watches.ages,
+    started: deployment,
+    waitsForTimeout: stabilizing.giveUpOn === 'nothing',
+  });
+  watches.services.set(arn, watch);
+  const skipping = { watches, text: `${logicalId} runs the new version` };
+  const [judged] = await watchServices(waiter, [watch], { skipping });
+  if (judged === undefined || judged.end === 'cut-off') return undefined;
+  if (['working', 'idle'].includes(judged.judgment)) return void deployment.complete?.();
+  const failure = describeFailure(world, ecs, judged, task, deployment);
   note?.(`The new version of ${logicalId} failed. Returning to the previous one`);
   deployment.rollBack();
-  return { ...failure, isLocal: failure.isLocal || isOpen };
+  return { ...failure, isLocal: judged.judgment === 'open' };
 }
 
 function describeFailure(
   world: World,
   ecs: Ecs,
-  service: StackService,
+  { service, isExcused }: JudgedService,
   task: TaskStart,
   deployment: Deployment,
-): ForcedFailure {
+): Omit<ForcedFailure, 'isLocal'> {
   const { stack, logicalId, arn } = service;
   const { rollout } = deployment;
   const { failure, findings = [] } = task.diagnose(rollout) ?? {};
-  const isLocal = listEventsOfType(world.record, 'only-here').some((one) => one.service === arn);
-  const hang = deployment.getState() === 'in-progress' ? deployment.findHang() : undefined;
-  const cause = rollout
-    ? ecs.getRolloutStatus(rollout).reason()
-    : ({ reason: failure?.reason ?? 'The deployment did not end', source: 'handler' } as const);
-
-  if (isLocal)
-    return {
-      service,
-      cause,
-      isLocal,
-      findings: diagnoseLocalProblems(world, stack).filter((one) => one.logicalId === logicalId),
-    };
-  if (findings.length > 0) return { service, cause, isLocal, findings };
+  const status = rollout && ecs.getRolloutStatus(rollout);
+  const hang = deployment.getState() === 'in-progress' ? status?.hang() : undefined;
+  const cause =
+    status?.reason() ??
+    ({ reason: failure?.reason ?? 'The deployment did not end', source: 'handler' } as const);
+  if (isExcused) {
+    const local = diagnoseLocalProblems(world, stack).filter((one) => one.logicalId === logicalId);
+    return { service, cause, findings: local };
+  }
+  if (findings.length > 0) return { service, cause, findings };
   ecs.recordEnd(arn);
   return {
     service,
     cause,
-    isLocal,
     findings: diagnoseOutage(world, service, { ...cause, ...(hang && { hang }) }),
   };
 }
@@ -180,9 +160,7 @@ function beginEcsDeployment(
   const force = (): Rollout => ecs.updateService({ service, forceNewDeployment: true });
   const rollout = force();
   return {
-    rollout,
-    getState: () => ecs.getRolloutStatus(rollout).state,
-    findHang: () => ecs.getRolloutStatus(rollout).hang(),
+    ...followRollout(ecs, rollout),
     rollBack() {
       const {
         deployments = [],
@@ -204,9 +182,7 @@ function beginScaling(context: EcsContext, service: ServiceArn, desiredCount: nu
   const ecs = createEcs(context);
   const rollout = ecs.updateService({ service, desiredCount, forceNewDeployment: true });
   return {
-    rollout,
-    getState: () => ecs.getRolloutStatus(rollout).state,
-    findHang: () => ecs.getRolloutStatus(rollout).hang(),
+    ...followRollout(ecs, rollout),
     rollBack: () => void ecs.updateService({ service, desiredCount: 0, forceNewDeployment: true }),
   };
 }
@@ -224,8 +200,8 @@ function beginBlueGreenDeployment(
     const rollout = assertDefined(ecs.getCurrentRollout(service.arn), 'the service is active');
     return {
       rollout,
+      id: green.id,
       getState: () => (green.taskSet.stability === 'STEADY_STATE' ? 'steady' : 'in-progress'),
-      findHang: () => ecs.getRolloutStatus(rollout).hang(),
       complete: () => keepOnlyTaskSet(context, service, green.id),
       rollBack: () => keepOnlyTaskSet(context, service, blue as DeploymentId),
     };
@@ -242,19 +218,12 @@ function beginAppRunnerDeployment(
 ): Deployment {
   // The deployment of an interrupted command can still be in progress.
   if (service.status === 'RUNNING') startDeployment(context, service);
-  const getState: Deployment['getState'] = () => {
-    const status = service.operations[0]?.status ?? '';
-    return status === 'SUCCEEDED'
-      ? 'steady'
-      : status.endsWith('IN_PROGRESS')
-        ? 'in-progress'
-        : 'failed';
-  };
+  const started = followAppRunnerDeployment(service);
   const rollBack = (): void => {
     // App Runner rolls back by itself until the deployment has succeeded.
-    if (getState() !== 'steady' || sound === undefined) return;
+    if (started.getState() !== 'steady' || sound === undefined) return;
     startDeployment(context, service);
     sound.deployment = service.latest.id;
   };
-  return { getState, findHang: () => undefined, rollBack };
+  return { ...started, rollBack };
 }

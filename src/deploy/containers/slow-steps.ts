@@ -8,7 +8,7 @@ import {
 } from '../../base/common/index.ts';
 import { listStackTree } from '../../cloudformation/engine/index.ts';
 import type { ContainerTask } from '../../runtime/containers/index.ts';
-import type { StackWaiter } from './watcher.ts';
+import type { StackWaiter } from './stack-waiter.ts';
 
 type Subject = Pick<StackWaiter, 'world' | 'stack' | 'note'>;
 

@@ -7,6 +7,7 @@ import { findServiceStack, isStackStopped, type World } from '../../runtime/worl
 import { listStackServices, type StackService } from '../outcomes/stack-services.ts';
 import { findLatestDeployment, listLatestTasks } from './latest-deployment.ts';
 import { compareServices } from './outdated-services.ts';
+import { hasEverWorked } from './watch-results.ts';
 
 /**
  * Records the images of each service that works. Call this before the stack gets its new settings.
@@ -19,11 +20,12 @@ export function keepSoundVersions(world: World, root: Stack): readonly StackServ
     const { deployment, isComplete } = findLatestDeployment(world, service);
     const [task] = listLatestTasks(world, service);
     if (!state || !task || !isComplete) continue;
+    const lacking = task.dependencies?.unavailable?.map(({ name }) => name) ?? [];
     const version = {
       deployment,
       taskDefinition: task.spec.taskDefinition,
       images: planTask(task).images,
-      lacking: task.dependencies?.unavailable?.map(({ name }) => name) ?? [],
+      lacking: hasEverWorked(world, service) === false ? [] : lacking,
     };
     state.soundVersions = { ...state.soundVersions, [service.arn]: version };
   }
@@ -41,13 +43,18 @@ export function keepLastTasks(world: World, root: Stack): void {
 
 /** Forgets the versions that nothing can return to, so that the next build removes their images. */
 export function releaseSoundVersions(world: World, root: Stack): void {
-  const { soundVersions = {}, lastTasks = {} } = world.docker[toEnvironmentKey(root.place)] ?? {};
+  const {
+    soundVersions = {},
+    lastTasks = {},
+    watchResults = {},
+  } = world.docker[toEnvironmentKey(root.place)] ?? {};
   for (const arn of Object.keys(lastTasks))
     if (!isStackStopped(world, findServiceStack(world, arn as ServiceArn))) delete lastTasks[arn];
   const outdated = compareServices(world, root).map(({ arn }) => arn);
   for (const service of listStackServices(world, root))
     if (findLatestDeployment(world, service).isComplete && !outdated.includes(service.arn))
       delete soundVersions[service.arn];
-  for (const arn of Object.keys(soundVersions))
-    if (!findServiceStack(world, arn as ServiceArn)) delete soundVersions[arn];
+  for (const records of [soundVersions, watchResults])
+    for (const arn of Object.keys(records))
+      if (!findServiceStack(world, arn as ServiceArn)) delete records[arn];
 }

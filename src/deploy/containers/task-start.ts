@@ -18,7 +18,6 @@ import {
 import type { NamedContainer } from '../../aws/task-runtime/index.ts';
 import {
   assertDefined,
-  SECOND_MS,
   type TaskDefinitionArn,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
@@ -32,17 +31,18 @@ import { diagnoseOutage, diagnoseStableServices, toStackFinding } from '../outco
 import { findActiveService, type StackService } from '../outcomes/stack-services.ts';
 import { describeInstanceFailure, describeTaskFailure } from '../outcomes/start-failure.ts';
 import type { ServiceId, StartFailure } from '../requests/index.ts';
+import {
+  followAppRunnerDeployment,
+  followRollout,
+  type StartedDeployment,
+} from './service-version.ts';
 
 /** The next task of a service. */
 export interface TaskStart {
   /** Undefined for App Runner. */
   readonly taskDefinition?: TaskDefinitionArn;
   readonly containers: readonly NamedContainer[];
-  begin(): void;
-  /** Whether a task passes its health checks, so that other services can use it. */
-  isReady(): boolean;
-  /** Whether enough tasks have failed to expect the same of the next one. */
-  keepsFailing(): boolean;
+  begin(): StartedDeployment;
   /** Describes the earliest failure of a task so far. */
   findFailure(): StartFailure | undefined;
   /** Stops replacing tasks. */
@@ -64,11 +64,6 @@ export interface PlannedStart {
   /** The services that it needs, also through others. */
   readonly needs: readonly StackService[];
 }
-
-/** One failure proves little, because ECS replaces the task. */
-const FAILURES_MAX = 3;
-/** This long after the first task started, one failure less is enough. */
-const RETRY_WINDOW_MS = 4 * SECOND_MS;
 
 /** Returns undefined if the account does not know which containers the service runs. */
 export function prepareTaskStart(world: World, service: StackService): TaskStart | undefined {
@@ -103,15 +98,9 @@ function prepareTask(
       .flatMap(({ first, last }) => [...first, ...last])
       .filter((task) => task.createdAtMs >= sinceMs && isFailedTask(task));
   return {
-    begin: () => startOneTask(context, state, taskDefinition),
-    isReady: () => (findNextDeployment(state)?.counts.counting ?? 0) > 0,
-    keepsFailing() {
-      const failed = listFailed();
-      const isSlow = failed.some(
-        ({ startedAtMs }) => startedAtMs !== null && world.nowMs - startedAtMs >= RETRY_WINDOW_MS,
-      );
-      const isConclusive = findNextDeployment(state)?.alikeFailures.isConclusive === true;
-      return isConclusive || failed.length >= FAILURES_MAX - Number(isSlow);
+    begin() {
+      startOneTask(context, state, taskDefinition);
+      return followRollout(ecs, assertDefined(ecs.getCurrentRollout(arn), 'the service is active'));
     },
     findFailure() {
       const [first] = listFailed();
@@ -154,19 +143,13 @@ function prepareInstance(
   if (image === undefined || state.status !== 'RUNNING') return undefined;
   const key = toEnvironmentKey(stack.place);
   const context = createAppRunnerContext(getAccount(world, key), createEcsContext(world, key));
-  const getStatus = () => state.operations[0]?.status;
   return {
     containers: [{ name: CONTAINER_NAME, image }],
     begin() {
       state.trial = 'started';
       startDeployment(context, state);
+      return followAppRunnerDeployment(state);
     },
-    isReady: () =>
-      getStatus() === 'SUCCEEDED' && state.instances.some(({ status }) => status === 'healthy'),
-    keepsFailing: () =>
-      // The output of an instance is complete once it is gone.
-      !state.instances.some(({ status }) => status === 'stopping') &&
-      (getStatus() === 'ROLLBACK_SUCCEEDED' || state.failureCount >= FAILURES_MAX - 1),
     findFailure: () => state.failures[0] && describeInstanceFailure(state.failures[0]),
     hold() {
       state.trial = 'held';

@@ -15,8 +15,8 @@ import { getAccount, type World } from '../../runtime/world/index.ts';
 import { listLocalSites, toSiteUrl } from '../outcomes/local-listeners.ts';
 import { listStackServices } from '../outcomes/stack-services.ts';
 import { createSlowStepNotes } from './slow-steps.ts';
+import type { StackWaiter } from './stack-waiter.ts';
 import { describeUnhealthy, getAllowedMs, readStartSigns } from './start-signs.ts';
-import type { StackWaiter } from './watcher.ts';
 
 /** Most servers refuse connections for a moment, until they listen. */
 const SILENCE_MS = 5 * SECOND_MS;

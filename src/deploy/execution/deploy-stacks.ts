@@ -10,12 +10,13 @@ import {
 } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { getServicePath } from '../../runtime/loop/known-images.ts';
-import { isStackStopped, type StackSettings, type World } from '../../runtime/world/index.ts';
+import type { StackSettings, World } from '../../runtime/world/index.ts';
 import { changesImages, type EarlierWorld, trackEarlierWorld } from '../checks/next-tasks/reach.ts';
 import { compareServices, listOutdatedServices } from '../containers/outdated-services.ts';
 import { findScaling, listScaleAssumptions } from '../containers/scaled-services.ts';
 import { keepSoundVersions, releaseSoundVersions } from '../containers/sound-versions.ts';
 import { addUndeployedEdits } from '../containers/undeployed-edits.ts';
+import { hasEverWorked } from '../containers/watch-results.ts';
 import { describeRejection } from '../documents/rejection.ts';
 import {
   addConnectionLoss,
@@ -47,6 +48,7 @@ import { SERVICE_TOKEN_TYPES } from '../seeding/functions.ts';
 import { applyProtection, readProtection } from '../targets/protection.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { getRegistry, type Session } from '../workspace/transaction.ts';
+import { judgeStackServices } from './judge-stacks.ts';
 import { followMovedTemplates } from './moved-templates.ts';
 import { isAborted, type OperationRunner } from './run-operation.ts';
 import { toStoredSettings } from './start-plan.ts';
@@ -113,16 +115,19 @@ export function listBlockers({ ends }: AppliedStacks): ReadonlyMap<string, strin
   );
 }
 
-/** Inspects the stacks, and applies `--follow` and `--rm`. */
+/** Judges and inspects the stacks, and applies `--follow` and `--rm`. */
 export async function finishStacks(
   context: DeployContext,
   { ends, earlier }: AppliedStacks,
   runner: OperationRunner,
 ): Promise<readonly StackOutcome[]> {
-  const finished = ends.flatMap((end) => {
+  const applied = ends.flatMap((end) => {
     if (end.status === 'rejected') throw end.reason;
     return 'result' in end.value ? end.value : [];
   });
+  const finished = await Promise.all(
+    applied.map((one) => judgeStackServices(context, one, runner)),
+  );
   const isSkipped = context.inspectsOnlyFailures && finished.every(isStableEverywhere);
   const inspection = { ...context, tryTasks, before: earlier.copy };
   const done = isSkipped ? finished : await inspectStacks(finished, inspection);
@@ -203,9 +208,9 @@ async function applyStack(
     const marked: StackSettings = isUntried ? { ...settings, isScenarioUntried: true } : settings;
     const running = isRealTime(session.world) ? plan.existing : undefined;
     const sound = running ? keepSoundVersions(session.world, running) : [];
-    const soundServices = sound.map((one) =>
-      getServicePath(session.world, one.stack, one.logicalId),
-    );
+    const soundServices = sound
+      .filter((one) => hasEverWorked(session.world, one) !== false)
+      .map((one) => getServicePath(session.world, one.stack, one.logicalId));
     const done = await executePlan(context, session, marked, plan, runner);
     const live = getLiveStack(done);
     if (live && isRealTime(session.world)) releaseSoundVersions(session.world, live);
@@ -253,8 +258,6 @@ async function executePlan(
   }
   if (step !== 'nothing' || existing === undefined) {
     const type = toChangeSetType(step);
-    // An update waits only for the services that it changes.
-    const isResumed = step === 'update' && isStackStopped(world, existing);
     const plan = { ...toCreateRequest(planned, request), type, settings, assumptions, changes };
     const before = world.kind === 'docker' && step === 'update' && { ...existing?.outputs };
     const ended = await runner.run(
@@ -268,9 +271,7 @@ async function executePlan(
           listStackServices(world, stack).every((one) => findActiveService(world, one));
         if (
           context.onServing &&
-          isRealTime(world) &&
           isFinal &&
-          !isResumed &&
           compareServices(world, stack, context.known).length === 0
         )
           context.onServing({ world, stack });
@@ -285,7 +286,7 @@ async function executePlan(
       !world.holdsServices &&
       ended.result.verdict === 'stable' &&
       !isAborted(runner) &&
-      (isResumed || (await isOutdated()));
+      (await isOutdated());
     const own = before ? markUnchangedOutputs(ended.result, before) : ended.result;
     if (!mustSettle) return { ...ended, ...common, ended, result: own };
     const { result, findings } = await runner.settle(session, ended.stack, seed);

@@ -14,10 +14,15 @@ import type { SensitiveValues } from '../../runtime/backends/sensitive-values.ts
 import { createInbox } from '../../runtime/loop/inbox.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { setStackStopped } from '../../runtime/world/index.ts';
+import { listOutdatedServices } from '../containers/outdated-services.ts';
+import { findScaling } from '../containers/scaled-services.ts';
+import type { ContainerRunner, StackWaiter } from '../containers/stack-waiter.ts';
+import { resolveWatchAges, type WatchOptions } from '../containers/task-ages.ts';
 import { createWaitNotes } from '../containers/wait-notes.ts';
-import type { ContainerRunner, WatchOptions } from '../containers/watcher.ts';
-import { resolveWatchAges, watchStack } from '../containers/watcher.ts';
+import { judgesServices, watchStack } from '../containers/watch-stack.ts';
+import type { DeploymentWatches } from '../containers/watcher.ts';
 import type { OperationOutcome } from '../outcomes/stack-outcome.ts';
+import { listStackServices } from '../outcomes/stack-services.ts';
 import type { Progress } from '../requests/index.ts';
 import {
   type FunctionFiles,
@@ -85,15 +90,17 @@ export interface OperationRunner extends ContainerRunner {
   /**
    * Starts an operation and waits for it to end.
    *
-   * @param onComplete - Called if it completes, before its containers are watched
+   * @param onReady - Called if a deployment completes in containers and its tasks are ready, before they are watched
    */
   run(
     session: Session,
     request: OperationRequest,
     seed: number,
-    onComplete?: (stack: Stack) => void,
+    onReady?: (stack: Stack) => void,
   ): Promise<OperationOutcome>;
-  /** Waits for the services of an unchanged stack to return to a steady state. */
+  /** The watches of the services in containers. */
+  readonly watches: DeploymentWatches;
+  /** Deploys the edits of a stack without changes, and watches its services. */
   settle(session: Session, stack: Stack, seed: number): Promise<SettleOutcome>;
   /** Finishes the operations that an earlier command left in progress. */
   resume(
@@ -133,19 +140,36 @@ export function createRunner(
   const findLoss = () => [...connections].find(({ lost }) => lost !== undefined)?.lost;
   let interrupted = false;
   let isBlocked = false;
-  let watches = 0;
-  let isWatchCanceled = false;
+  let [skippable, signals] = [0, 0];
   const listeners: (() => void)[] = [];
   const listen = (effect: string) =>
     progress.interruptible?.(() => {
       for (const listener of listeners) listener();
-      isWatchCanceled = true;
+      signals += 1;
       const hasOperations = tx.worlds.some(({ engine }) => listActiveStacks(engine).length > 0);
-      interrupted ||= watches === 0 || hasOperations;
+      interrupted ||= skippable === 0 || hasOperations;
       inbox.write({ type: 'signal', signal: 'SIGINT' });
     }, effect);
   const defaultEffect = options.ephemeral ? 'discarding the throwaway account' : INTERRUPT_EFFECT;
   listen(defaultEffect);
+  const watches: DeploymentWatches = {
+    ages: resolveWatchAges(options),
+    services: new Map(),
+    get signals() {
+      return signals;
+    },
+    allowSkip() {
+      skippable += 1;
+      listen('predicting the AWS outcome from the observations so far');
+      return () => {
+        skippable -= 1;
+        listen(defaultEffect);
+      };
+    },
+    interrupt() {
+      interrupted = true;
+    },
+  };
 
   const toOptions = ({ world, save }: Session): ConnectOptions => {
     const { note, output } = progress;
@@ -183,25 +207,12 @@ export function createRunner(
     const config = { ...base, listSiblings, ...(functions && { functions }) };
     const shared = { config, connection, clock, inbox, progress, isInterrupted: () => interrupted };
     if (!isRealTime(world)) return shared;
-    const watching = {
-      ...resolveWatchAges(options),
-      start() {
-        watches += 1;
-        isWatchCanceled = interrupted;
-        listen('predicting the AWS outcome from the observations so far');
-      },
-      isCanceled: () => isWatchCanceled,
-      stop() {
-        watches -= 1;
-        listen(defaultEffect);
-      },
-    };
     const onBlocked = () => {
       isBlocked = true;
     };
     return {
       ...shared,
-      watching,
+      watches,
       known,
       onBlocked,
       abandonsOnInterrupt: options.ephemeral === true,
@@ -238,8 +249,9 @@ export function createRunner(
     get lost() {
       return findLoss();
     },
+    watches,
     onInterrupt: (listener) => void listeners.push(listener),
-    run: (session, request, seed, onComplete) =>
+    run: (session, request, seed, onReady) =>
       operate(
         session,
         request.type === 'deploy' ? request.plan : request.stack,
@@ -248,7 +260,8 @@ export function createRunner(
           const engine = createEngineContext(session.world, context.config);
           const started = startOperation(session, engine, request);
           if (request.type !== 'delete') setStackStopped(session.world, started.stack, false);
-          return awaitOperation(session, context, loop, started, onComplete);
+          const watch = (waiter: StackWaiter) => watchOperation(waiter, context, onReady);
+          return awaitOperation(session, context, loop, started, watch);
         },
       ),
     settle: (session, stack, seed) =>
@@ -321,7 +334,7 @@ async function awaitOperation(
   context: RunContext,
   loop: WorldLoop,
   { stack, changes, cost }: StartedOperation,
-  onComplete?: (stack: Stack) => void,
+  watch?: (waiter: StackWaiter) => Promise<void>,
 ): Promise<OperationOutcome> {
   const { world } = session;
   const { connection } = context;
@@ -350,11 +363,23 @@ async function awaitOperation(
   const blocks = findBlocks();
   if (blocks.length > 0) context.onBlocked?.();
   if (!context.isInterrupted()) await notes?.finish();
-  if (/^(CREATE|UPDATE)_COMPLETE$/.test(stack.status)) {
-    onComplete?.(stack);
-    await watchStack(waiter);
-  }
+  if (/^(CREATE|UPDATE)_COMPLETE$/.test(stack.status)) await watch?.(waiter);
   if (!context.isInterrupted()) await Promise.all([connection.flush?.(), notes?.finish()]);
   const lost = stack.operation === null ? undefined : connection.lost;
   return reportOperation(session, { stack, model, changes, lost, blocks, cost });
+}
+
+/** The record of an operation includes the watch, because its prediction repeats what the tasks did. */
+async function watchOperation(
+  waiter: StackWaiter,
+  { watches, known }: RunContext,
+  onReady?: (stack: Stack) => void,
+): Promise<void> {
+  const { world, stack } = waiter;
+  if (watches === undefined || !judgesServices(world)) return;
+  const except = [
+    ...(await listOutdatedServices(world, stack, known)).filter(({ canForce }) => canForce),
+    ...listStackServices(world, stack).filter((one) => findScaling(world, one, known)),
+  ];
+  await watchStack(waiter, watches, { known, except, onReady: () => onReady?.(stack) });
 }

@@ -7,8 +7,8 @@ import { simulatedConnection } from '../../runtime/backends/simulation/connectio
 import { createInbox, type Inbox } from '../../runtime/loop/inbox.ts';
 import { type Controller, runUntil } from '../../runtime/loop/loop.ts';
 import type { World } from '../../runtime/world/index.ts';
-import type { TaskWatch } from '../containers/watcher.ts';
-import { isAtRest, SETTLE_TIMEOUT_MS } from '../containers/watcher.ts';
+import { isAtRest, SETTLE_TIMEOUT_MS } from '../containers/stack-waiter.ts';
+import type { DeploymentWatches } from '../containers/watcher.ts';
 import type { Progress } from '../requests/index.ts';
 import { createAlarmController } from '../seeding/alarm-controller.ts';
 import { createCapacityController } from '../seeding/capacity-controller.ts';
@@ -24,8 +24,8 @@ export interface RunContext {
   readonly progress: Progress;
   readonly connection: RuntimeConnection;
   readonly clock: WorkspaceClock;
-  readonly watching?: TaskWatch;
-  /** Set if the world runs containers. */
+  /** Set if the world runs containers, as is `known`. */
+  readonly watches?: DeploymentWatches;
   readonly known?: SensitiveValues;
   /** After Ctrl-C, do not wait for the operation to end. */
   readonly abandonsOnInterrupt?: boolean;

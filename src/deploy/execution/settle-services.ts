@@ -2,13 +2,9 @@ import {
   createDaemonLostFinding,
   createServiceDownFinding,
 } from '../../analysis/diagnosis/index.ts';
-import type { AppRunnerService } from '../../aws/apprunner/index.ts';
 import { createEcs, type Ecs } from '../../aws/ecs/index.ts';
 import {
-  addMs,
   assertDefined,
-  isEcsServiceType,
-  type JsonObject,
   type LogicalId,
   type ServiceArn,
   type StackId,
@@ -17,32 +13,37 @@ import {
 import { type FailureCause, isLocalProblem } from '../../base/events/index.ts';
 import { assignToStack, type Finding } from '../../base/findings/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
-import { getWaitLimitMs } from '../../cloudformation/resources/providers.ts';
 import {
   buildUnchangedResult,
   type StackResult,
   toFailureFields,
 } from '../../output/result/index.ts';
 import { getServicePath } from '../../runtime/loop/known-images.ts';
-import {
-  createEcsContext,
-  getAccount,
-  setStackStopped,
-  type World,
-} from '../../runtime/world/index.ts';
+import { createEcsContext, setStackStopped, type World } from '../../runtime/world/index.ts';
 import type { ForcedFailure } from '../containers/forced-deployment.ts';
 import { describeUndeployedVersion } from '../containers/outdated-findings.ts';
-import { adoptSecrets, listOutdatedServices } from '../containers/outdated-services.ts';
+import {
+  adoptSecrets,
+  listOutdatedServices,
+  type OutdatedService,
+} from '../containers/outdated-services.ts';
 import { listScaleAssumptions, scaleServices } from '../containers/scaled-services.ts';
+import { createServiceWatch, type JudgedService } from '../containers/service-watch.ts';
+import { isAtRest, SETTLE_TIMEOUT_MS, type StackWaiter } from '../containers/stack-waiter.ts';
+import { NO_WATCH } from '../containers/task-ages.ts';
 import { createWaitNotes } from '../containers/wait-notes.ts';
-import { isAtRest } from '../containers/watcher.ts';
+import { watchStack } from '../containers/watch-stack.ts';
+import { watchServices } from '../containers/watcher.ts';
 import { getCurrentServices } from '../outcomes/diagnosis-context.ts';
-import { diagnoseLocalProblems, listStackAssumptions } from '../outcomes/findings.ts';
+import {
+  diagnoseLocalProblems,
+  diagnoseOutage,
+  listStackAssumptions,
+} from '../outcomes/findings.ts';
 import { getLocalListeners, listListenerAssumptions } from '../outcomes/local-listeners.ts';
 import { listLiveMembers, type StackMember } from '../outcomes/stack-results.ts';
 import { listStackServices, type StackService } from '../outcomes/stack-services.ts';
 import type { Session } from '../workspace/transaction.ts';
-import { findClusterBlocks } from './cluster-blocks.ts';
 import type { ControllerConfig } from './controllers.ts';
 import type { RunContext } from './run-world.ts';
 import type { WorldLoop } from './world-loop.ts';
@@ -57,9 +58,8 @@ export interface SettleOutcome {
 }
 
 const BUSY_POLL_MS = 50;
-const IDLE_POLL_MS = 1_000;
 
-/** Deploys changed images, and waits for all services, including nested ones, as a newly invoked handler would. */
+/** Deploys changed images, and watches all services, including nested ones. */
 export async function settleServices(
   session: Session,
   context: RunContext,
@@ -67,64 +67,39 @@ export async function settleServices(
   loop: WorldLoop,
 ): Promise<SettleOutcome> {
   const { world } = session;
-  const { connection, config, inbox } = context;
+  const { connection, config, watches, known } = context;
   const { isSet } = config.stabilizing;
   const { tasks = {} } = world.docker[toEnvironmentKey(stack.place)] ?? {};
   const earlierTasks = new Set(Object.keys(tasks));
   setStackStopped(world, stack, false);
-  const outdated = await listOutdatedServices(world, stack, context.known);
+  const outdated = await listOutdatedServices(world, stack, known);
   const undeployed = outdated.flatMap((one) => describeUndeployedVersion(world, one));
   const forced = outdated.filter(({ canForce }) => canForce);
-  scaleServices(world, stack, context.known, forced);
+  scaleServices(world, stack, known, forced);
   const subject = { session, context, stack, observe: (): void => notes.update() };
   const waiter = createStackWaiter(loop, subject);
   const notes = createWaitNotes(waiter);
-  const ends = await Promise.all(
-    forced.map(async (one) =>
-      (await import('../containers/forced-deployment.ts')).forceDeployment(waiter, one),
-    ),
-  );
+  const waitsForTimeout = config.stabilizing.giveUpOn === 'nothing';
+  const force = async (one: OutdatedService) =>
+    watches &&
+    (await import('../containers/forced-deployment.ts')).forceDeployment(waiter, watches, one);
+  const [judged = [], ...ends] = await Promise.all([
+    watches && watchStack(waiter, watches, { known, except: forced, waitsForTimeout }),
+    ...forced.map(force),
+  ]);
   const failures = ends.filter((one) => one !== undefined);
-  const { apprunner, ecs: state } = getAccount(world, toEnvironmentKey(stack.place));
-  const sinceMs = world.nowMs;
+  await awaitRest(waiter, context, failures, judged);
   const ecs = createEcs(createEcsContext(world, toEnvironmentKey(stack.place)));
   const members = listLiveMembers(world, stack);
-  const resources = members.flatMap((member) => listServices(member.stack));
-  const services = resources.map(({ physicalId }) => physicalId as ServiceArn);
-  const getLimitMs = (properties: JsonObject) => getWaitLimitMs(config.stabilizing, properties);
-  const limitMs = Math.max(getLimitMs({}), ...resources.map((item) => getLimitMs(item.properties)));
-  for (const service of services) ecs.resetFailureStreaks(service);
-  const getDeadlineMs = () =>
-    addMs(sinceMs, limitMs + Math.max(0, ...services.map((service) => ecs.getDelayMs(service))));
   const findDownServices = (member: StackMember) =>
-    listServices(member.stack).flatMap((resource) => checkService(ecs, resource, config) ?? []);
-  const isOver = () =>
-    connection.lost !== undefined ||
-    context.isInterrupted() ||
-    world.nowMs >= getDeadlineMs() ||
-    findClusterBlocks(world, stack, sinceMs).length > 0 ||
-    // Exits from before this command may still be in the inbox.
-    (inbox.isEmpty &&
-      !connection.isBusy() &&
-      isAtRest(world, stack) &&
-      !services.some((arn) => state.services[arn]?.isDirty) &&
-      !forced.some(({ arn }) => apprunner?.services[arn]?.status === 'OPERATION_IN_PROGRESS') &&
-      !listStackServices(world, stack).some(({ arn }) => isStarting(apprunner?.services[arn])) &&
-      members.flatMap(findDownServices).every(({ cause }) => cause.hang !== undefined));
-  const earlierFailures = Object.values(apprunner?.services ?? {}).flatMap((one) => one.failures);
-  const isStarting = (service: AppRunnerService | undefined): boolean =>
-    service?.failures.every((failure) => earlierFailures.includes(failure)) === true &&
-    ((service.dueMs ?? Infinity) <= world.nowMs ||
-      service.instances.some(({ status }) => status !== 'healthy'));
-  // External work can finish without an event.
-  const wakeAtMs = () => addMs(world.nowMs, connection.isBusy() ? BUSY_POLL_MS : IDLE_POLL_MS);
-  await loop.until({ ...subject, isOver, wakeAtMs });
+    judged.flatMap(
+      (one) => (one.service.stack === member.stack && describeDown(ecs, one, config)) || [],
+    );
   if (!context.isInterrupted()) await Promise.all([connection.flush?.(), notes.finish()]);
 
   const lost = connection.lost;
-  const blocks = findClusterBlocks(world, stack, sinceMs);
+  const blocks = waiter.listBlocks();
   const isBlocked = blocks.length > 0;
-  if (isBlocked) context.onBlocked?.();
   const listDown = (member: StackMember): readonly DownService[] => [
     ...failures
       .filter(({ service }) => service.stack === member.stack)
@@ -134,9 +109,7 @@ export async function settleServices(
         cause: one.cause,
         forced: one,
       })),
-    ...findDownServices(member).filter(
-      ({ service }) => !failures.some((one) => one.service.arn === service),
-    ),
+    ...findDownServices(member),
   ];
   const down = new Map(
     isBlocked ? [] : members.map((member) => [member.stack.stackId, listDown(member)]),
@@ -173,10 +146,34 @@ export async function settleServices(
     assumptions: [
       ...listStackAssumptions(world, stack),
       ...listScaleAssumptions(world, stack),
-      ...adoptSecrets(world, stack, context.known),
+      ...adoptSecrets(world, stack, known),
       ...members.flatMap((member) => listListenerAssumptions(world, member.stack)),
     ],
   };
+}
+
+/** Waits for the versions to which failed edits return, and for the tasks that stop. */
+async function awaitRest(
+  waiter: StackWaiter,
+  { connection, watches }: RunContext,
+  failures: readonly ForcedFailure[],
+  judged: readonly JudgedService[],
+): Promise<void> {
+  const { world, stack, stabilizing } = waiter;
+  const restored = failures.map(({ service }) =>
+    createServiceWatch(waiter, service, { ages: NO_WATCH }),
+  );
+  const returned = restored.length > 0 ? await watchServices(waiter, restored) : [];
+  for (const { service, workingCount } of returned) {
+    const failed = watches?.services.get(service.arn);
+    if (failed?.latest) failed.latest = { ...failed.latest, workingCount };
+  }
+  const all = [...judged, ...returned];
+  // The tasks of a service that fails never rest.
+  const isFailing = all.some(({ judgment }) => judgment === 'failing' || judgment === 'open');
+  const untilMs = world.nowMs + (isFailing ? 0 : Math.min(SETTLE_TIMEOUT_MS, stabilizing.limitMs));
+  const isOver = () => world.nowMs >= untilMs || (!connection.isBusy() && isAtRest(world, stack));
+  if (!isOver()) await waiter.until(isOver, BUSY_POLL_MS);
 }
 
 function buildMemberResult(
@@ -192,7 +189,8 @@ function buildMemberResult(
   const all = down.get(stack.stackId) ?? [];
   const own = all
     .filter((one) => !one.forced && isStackProblem(one))
-    .map(({ cause, logicalId, service }) => {
+    .flatMap(({ cause, logicalId, service, isPreStart }) => {
+      if (isPreStart) return diagnoseOutage(world, { stack, logicalId }, cause);
       const view = currentServices.find(({ serviceArn }) => serviceArn === service);
       const source = stack.model.resources[logicalId]?.source;
       return assignToStack(
@@ -223,7 +221,7 @@ function buildMemberResult(
   return {
     result,
     findings: [
-      ...(!first?.forced && (isLocal || (!isSet && failure?.hang === undefined))
+      ...(first && !first.forced && (isLocal || (!isSet && failure?.hang === undefined))
         ? diagnoseLocalProblems(world, stack)
         : []),
       ...own,
@@ -235,25 +233,23 @@ interface DownService {
   readonly logicalId: LogicalId;
   readonly service: ServiceArn;
   readonly cause: FailureCause;
+  readonly isPreStart?: boolean;
   /** Set if its new images failed, even though the previous ones run again. */
   readonly forced?: ForcedFailure;
 }
 
-function listServices({ resources }: Stack) {
-  return Object.values(resources).filter(({ type }) => isEcsServiceType(type));
-}
-
-/** Returns undefined if the service is steady. */
-function checkService(
+/** Returns a service for which a handler would wait in vain. Other failures are an outage of a complete stack. */
+function describeDown(
   ecs: Ecs,
-  { logicalId, physicalId }: Stack['resources'][LogicalId],
+  { service: { logicalId, arn }, judgment, end, failures }: JudgedService,
   { stabilizing: { giveUpOn } }: ControllerConfig,
 ): DownService | undefined {
-  const service = physicalId as ServiceArn;
-  const watched = ecs.getCurrentRollout(service);
+  const watched = ['failing', 'open'].includes(judgment) ? ecs.getCurrentRollout(arn) : undefined;
   const rollout = watched && ecs.getRolloutStatus(watched);
-  if (rollout === undefined || rollout.state === 'steady') return undefined;
+  if (rollout === undefined || rollout.state === 'steady' || end === 'cut-off') return undefined;
   const hang = giveUpOn === 'nothing' ? undefined : rollout.hang();
+  if (hang === undefined && end === undefined) return undefined;
   const cause: FailureCause = { ...rollout.reason(), limit: 'default', ...(hang && { hang }) };
-  return { logicalId, service, cause };
+  const isPreStart = failures.some((one) => one.kind === 'exit' && one.exit.isPreStart);
+  return { logicalId, service: arn, cause, isPreStart };
 }

@@ -4,9 +4,10 @@ import { addMs } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { getTraits, isRealTime } from '../../runtime/backends/backends.ts';
 import { beginOperation, joinOperation, type World } from '../../runtime/world/index.ts';
-import type { StackWaiter } from '../containers/watcher.ts';
+import type { StackWaiter } from '../containers/stack-waiter.ts';
 import type { Progress } from '../requests/index.ts';
 import type { Session } from '../workspace/transaction.ts';
+import { findClusterBlocks } from './cluster-blocks.ts';
 import { createProgressReporter } from './progress.ts';
 import { type RunContext, runWorld } from './run-world.ts';
 
@@ -134,17 +135,28 @@ export function createStackWaiter(
   subject: Omit<WaitCondition, 'isOver' | 'wakeAtMs'>,
 ): StackWaiter {
   const { world } = subject.session;
-  const { config, watching, progress, connection, isInterrupted } = subject.context;
+  const { config, progress, connection, inbox, isInterrupted, onBlocked } = subject.context;
   const isCutOff = (): boolean => isInterrupted() || connection.lost !== undefined;
-  const wakeAtMs = (): EpochMs => addMs(world.nowMs, POLL_MS);
+  const sinceMs = world.nowMs;
   return {
     world,
     stack: subject.stack,
     stabilizing: config.stabilizing,
-    watching,
+    tasks: connection.tasks,
     isCutOff,
+    listBlocks() {
+      const blocks = findClusterBlocks(world, subject.stack, sinceMs);
+      if (blocks.length > 0) onBlocked?.();
+      return blocks;
+    },
+    isCurrent: () => inbox.isEmpty,
     note: (text) => progress.note?.(text),
-    until: (isOver) => loop.until({ ...subject, isOver: () => isCutOff() || isOver(), wakeAtMs }),
+    until: (isOver, pollMs = POLL_MS) =>
+      loop.until({
+        ...subject,
+        isOver: () => isCutOff() || isOver(),
+        wakeAtMs: () => addMs(world.nowMs, pollMs),
+      }),
     flush: async () => connection.flush?.(),
   };
 }

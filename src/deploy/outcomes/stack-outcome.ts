@@ -13,6 +13,7 @@ import type { RuntimeKind, StackSettings, World } from '../../runtime/world/inde
 import { describeRejection } from '../documents/rejection.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
+import type { StackService } from './stack-services.ts';
 
 export interface OperationOutcome extends StackReport {
   readonly stack: Stack;
@@ -32,6 +33,12 @@ export interface StackOutcome extends StackReport {
   readonly ended?: OperationOutcome;
   /** Set instead of `ended` if there were no changes. */
   readonly unchanged?: Stack;
+  /** The judgment of each service in containers, at the end of the command. */
+  readonly judged?: readonly {
+    readonly service: StackService;
+    readonly judgment: 'idle' | 'working' | 'failing' | 'open' | 'waiting';
+    readonly workingCount: number;
+  }[];
 }
 
 /** Whether the stack is stable both locally and in the AWS prediction. */
@@ -117,4 +124,8 @@ export function addConnectionLoss<T extends Pick<OperationOutcome, 'result' | 'f
     findings: [assignToStack(createDaemonLostFinding(why, kind), result.stackName), ...findings],
   };
   return [...all.slice(0, -1), updated];
+}
+
+export function findJudgment({ judged = [] }: StackOutcome, arn: string | null) {
+  return judged.find(({ service }) => service.arn === arn);
 }

@@ -1,11 +1,6 @@
 import { createNotSimulatedFinding } from '../../analysis/diagnosis/index.ts';
 import { assertDefined, type OperationId, type StackId } from '../../base/common/index.ts';
-import {
-  createRecord,
-  type EventRecord,
-  listEventsOfType,
-  listRecordedEvents,
-} from '../../base/events/index.ts';
+import { createRecord, type EventRecord, listRecordedEvents } from '../../base/events/index.ts';
 import { assignToStack, type Finding } from '../../base/findings/index.ts';
 import {
   listStackTree,
@@ -14,18 +9,15 @@ import {
   type Stack,
 } from '../../cloudformation/engine/index.ts';
 import { buildStackResult, type StackResult } from '../../output/result/index.ts';
-import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { addAppRunnerResults } from './apprunner-services.ts';
 import { getCurrentServices } from './diagnosis-context.ts';
 import { diagnoseEarlierReverts } from './earlier-reverts.ts';
 import { diagnoseLocalProblems, diagnoseStack } from './findings.ts';
 import { getLocalListeners, listListenerAssumptions } from './local-listeners.ts';
-import { isStillFailing } from './observed-images.ts';
 import { toReportedStack } from './stack-record.ts';
 import { listPropertyAssumptions } from './unsimulated-properties.ts';
 import { findUnsimulatedResources } from './unsimulated-resources.ts';
-import { diagnoseWatchedService } from './watched-services.ts';
 
 /** A root or nested stack that an operation touched. */
 export interface StackMember {
@@ -102,8 +94,7 @@ export function buildMemberOutcome(
     (!isDelete &&
       nested.some((member) =>
         findUnsimulatedResources(world, member).some(({ isTrusted }) => !isTrusted),
-      )) ||
-    [stack, ...nested].some((member) => exitsForLocalProblem(world, member));
+      ));
   const finishedAtMs = 'finishedAtMs' in last ? last.finishedAtMs : world.nowMs;
   const built = buildStackResult({
     stack,
@@ -130,11 +121,6 @@ export function buildMemberOutcome(
       ...(result.failure === null && !isDelete
         ? diagnoseEarlierReverts(world, stack, first.startedAtMs)
         : []),
-      ...(result.verdict === 'stable' && !isDelete && isRealTime(world)
-        ? currentServices.flatMap((view) =>
-            diagnoseWatchedService(world, stack, view, finishedAtMs),
-          )
-        : []),
       ...blocking.map((entry) =>
         assignToStack(createNotSimulatedFinding(entry), stack.stackName, entry.constructPath),
       ),
@@ -149,15 +135,6 @@ export function buildMemberOutcome(
       ...listListenerAssumptions(world, stack),
     ],
   };
-}
-
-/** Whether a service stabilized but its containers keep exiting because of a local problem. */
-function exitsForLocalProblem(world: World, stack: Stack): boolean {
-  const recorded = listEventsOfType(world.record, 'only-here').map(({ service }) => service);
-  if (recorded.length === 0) return false;
-  return getCurrentServices(world, stack).some(
-    (view) => recorded.includes(view.serviceArn) && isStillFailing(view),
-  );
 }
 
 function listRecordedOperations(record: EventRecord, { stackId, operation, operations }: Stack) {

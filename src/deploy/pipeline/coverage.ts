@@ -11,7 +11,12 @@ import { isRealTime } from '../../runtime/backends/backends.ts';
 import { getServicePath } from '../../runtime/loop/known-images.ts';
 import { createEcsContext, type World } from '../../runtime/world/index.ts';
 import type { StackCoverage, UnknownImage } from '../documents/proof.ts';
-import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-outcome.ts';
+import {
+  findJudgment,
+  getLiveStack,
+  isDeployed,
+  type StackOutcome,
+} from '../outcomes/stack-outcome.ts';
 import { hasOutsideTargets } from '../outcomes/stack-services.ts';
 import { findUnsimulatedResources } from '../outcomes/unsimulated-resources.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
@@ -23,7 +28,7 @@ import {
   partial,
   unchecked,
 } from './coverage-infrastructure.ts';
-import { hasStoppedNewTask, listServiceStatuses } from './service-status.ts';
+import { listServiceStatuses } from './service-status.ts';
 
 type Levels = { readonly [Area in ProofArea]?: Level };
 
@@ -72,7 +77,7 @@ function assessStack(
       const own =
         ended || isForced(outcome, stack, resource.logicalId)
           ? assess(outcome, stack, resource, request)
-          : assessUnchanged(outcome, stack, resource.logicalId);
+          : assessUnchanged(outcome, stack, resource);
       const path = `${root.stackName}/${getServicePath(world, stack, resource.logicalId)}`;
       const start = world.started?.services?.[path];
       if (start?.isHealthy) {
@@ -126,14 +131,16 @@ function withLevel(level: Level): ServiceCoverage {
 }
 
 function assessUnchanged(
-  { world, result }: StackOutcome,
+  outcome: StackOutcome,
   stack: Stack,
-  logicalId: LogicalId,
+  { type, physicalId }: Stack['resources'][LogicalId],
 ): ServiceCoverage {
   const { levels } = withLevel(unchecked(UNCHANGED));
-  if (!result.restartedServices?.includes(getServicePath(world, stack, logicalId)))
-    return { levels };
-  const health = unchecked('restarted tasks are not watched');
+  const { judgment = 'idle' } = findJudgment(outcome, physicalId) ?? {};
+  if (judgment === 'idle') return { levels };
+  const isChecked = !isEcsServiceType(type) || hasHealthCheck(outcome.world, stack, physicalId);
+  const isOutside = hasOutsideTargets(outcome.world, { stack, arn: physicalId as ServiceArn });
+  const health = isOutside ? OUTSIDE_TARGETS : isChecked ? CHECKED : NO_HEALTH_CHECK;
   return { levels: { ...levels, 'container-start': CHECKED, health } };
 }
 
@@ -170,7 +177,7 @@ function assessEcsService(
   const sinceMs = isForced(outcome, stack, logicalId) ? 0 : Date.parse(result.startedAt ?? '');
   const hasRun =
     own.some(({ createdAtMs, startedAtMs }) => createdAtMs >= sinceMs && startedAtMs !== null) ||
-    hasStoppedNewTask(context.state, service.arn, result);
+    ['failing', 'open'].includes(findJudgment(outcome, service.arn)?.judgment ?? '');
   if (!hasRun) {
     // Only the preconditions of the next task were evaluated.
     const reason = service.desiredCount === 0 ? NO_TASK_REASONS.idle : NO_TASK_REASONS.unchanged;

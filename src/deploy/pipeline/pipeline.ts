@@ -47,7 +47,7 @@ import { addFindingSites } from './finding-sites.ts';
 import { addNestedPlaceholders } from './nested-placeholders.ts';
 import { extendCommand } from './next-step.ts';
 import { markFirstCreation, relaxCreationFaults } from './policy/first-creation.ts';
-import { addFindingOrigins, applyGuessPolicy } from './policy/guesses.ts';
+import { addFindingOrigins, applyGuessPolicy, doubtOutages } from './policy/guesses.ts';
 import { addRaceWarnings } from './policy/races.ts';
 import { doubtLackOfRoom } from './policy/scaling.ts';
 import { locateRemoteFindings, omitRepeatedWarnings } from './remote-findings.ts';
@@ -162,6 +162,9 @@ const PIPELINE = {
     'unused-scenario': addUnusedScenarioWarnings,
     suppressions: (reports, { ignore = [], worlds }) =>
       reports.map((report) => suppressWarnings(report, ignore, worlds, reports)),
+    // The user can waive an outage, whatever it rests on.
+    'guessed-outages': (reports, { request }) =>
+      request?.failOn === 'error' ? reports : reports.map(doubtOutages),
     // A guess or a suppression applies to one effect, so merging comes after both.
     'shared-causes': (reports) =>
       reports.map((report) => ({ ...report, findings: mergeSharedCauses(report.findings) })),

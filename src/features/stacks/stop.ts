@@ -4,7 +4,7 @@ import { type EnvironmentKey, toEnvironmentKey, UserError } from '../../base/com
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { createSlowStepNotes } from '../../deploy/containers/slow-steps.ts';
 import { keepLastTasks } from '../../deploy/containers/sound-versions.ts';
-import { isAtRest } from '../../deploy/containers/watcher.ts';
+import { isAtRest } from '../../deploy/containers/stack-waiter.ts';
 import { createRunner } from '../../deploy/execution/run-operation.ts';
 import { DEFAULTS, type Listing, type StopRequest } from '../../deploy/requests/index.ts';
 import { listLiveStacks, openReader, requireStack } from '../../deploy/workspace/reader.ts';

@@ -42,9 +42,10 @@ export function formatServiceSummary(
 ): string {
   const { desiredCount, pendingCount } = service;
   const restarting = isSuspect ? countRestartingTasks(service) : 0;
-  const runningCount = service.runningCount - restarting;
+  const unproven = restarting === 0 ? countUnprovenTasks(service) : 0;
+  const runningCount = service.runningCount - restarting - unproven;
   const isAtDesiredCount = runningCount >= desiredCount;
-  const counts = `${runningCount} of ${desiredCount} running${restarting === 0 ? '' : `, ${restarting} restarting after repeated exits`}`;
+  const counts = `${runningCount} of ${desiredCount} running${restarting === 0 ? '' : `, ${restarting} restarting after repeated exits`}${unproven === 0 ? '' : `, ${unproven} not working`}`;
   const pending = pendingCount === 0 ? '' : `, ${pendingCount} pending`;
   const id = service.logicalId;
   // An update lists only the resources that it changes, and older results have no path here.
@@ -75,6 +76,12 @@ export function formatServiceSummary(
     ...listAddresses(service),
   ];
   return joinToWidth(parts, width).join('\n');
+}
+
+/** Counts the running tasks of a version that has not passed its watch. */
+function countUnprovenTasks({ judgment, workingCount = 0, runningCount }: ServiceResult): number {
+  const hasFailed = judgment === 'failing' || judgment === 'undetermined';
+  return hasFailed ? Math.max(0, runningCount - workingCount) : 0;
 }
 
 /** Counts the replacements in a crash loop that have not yet outlived the tasks that exited. */

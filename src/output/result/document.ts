@@ -394,8 +394,16 @@ export interface StackEventResult {
   readonly detailedStatus?: DetailedStatus;
 }
 
+/** How a service in containers was judged at the end of a deployment. Both fields are absent otherwise. */
+export interface WatchResult {
+  /** An `idle` service has no desired tasks, or the command did not start or update it. */
+  readonly judgment?: 'working' | 'failing' | 'undetermined' | 'idle';
+  /** The number of tasks that are ready and have passed their watch. After a failed edit, they have the previous version. */
+  readonly workingCount?: number;
+}
+
 /** An ECS service as it was when its handler finished, before any stack rollback. */
-export interface ServiceResult {
+export interface ServiceResult extends WatchResult {
   readonly logicalId: string | null;
   /** The CDK construct path, if any. */
   readonly constructPath?: string;
@@ -416,7 +424,7 @@ export interface ServiceResult {
 }
 
 /** An App Runner service as it was when its handler finished, before any stack rollback. */
-export interface AppRunnerServiceResult {
+export interface AppRunnerServiceResult extends WatchResult {
   readonly logicalId: string;
   readonly serviceArn: string;
   /** The default domain name on AWS. */

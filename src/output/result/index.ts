@@ -104,6 +104,7 @@ export {
   judgeTrial,
   mapCauses,
   markFailedStart,
+  markUnproven,
 } from './judgment.ts';
 export {
   buildListenerResults,
@@ -132,6 +133,7 @@ export {
 } from './proof.ts';
 export { addRisks, isUpdateCost } from './risks.ts';
 export type { Schedule } from './schedule.ts';
+export { addServiceStates, type ServiceState } from './services.ts';
 export { addTestResult, describeWithheldOutputs, hasFailedTest, skipTest } from './smoke-test.ts';
 export {
   changesNothing,

@@ -85,6 +85,11 @@ export function markFailedStart(
   return { ...stack, verdict: observed, ...(onAws && { onAws: { ...onAws, verdict: observed } }) };
 }
 
+/** Records that a service of a complete stack has neither passed its watch nor certainly failed it. */
+export function markUnproven(stack: StackResult): StackResult {
+  return stack.verdict === 'stable' ? { ...stack, verdict: 'undetermined' } : stack;
+}
+
 /** Returns the verdict of an environment from its judged stacks. */
 export function judgeEnvironment(stacks: readonly StackResult[]): Pick<ResultDocument, 'verdict'> {
   return { verdict: getWorstVerdict(['stable', ...stacks.map(getCombinedVerdict)]) };

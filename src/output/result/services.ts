@@ -1,5 +1,11 @@
-import { type EpochMs, isEcsServiceType, toRfc3339 } from '../../base/common/index.ts';
 import {
+  type EpochMs,
+  isEcsServiceType,
+  type LogicalId,
+  toRfc3339,
+} from '../../base/common/index.ts';
+import {
+  type AppRunnerServiceView,
   type EventRecord,
   findFailedPhysicalId,
   getEventShape,
@@ -11,7 +17,14 @@ import {
   type ServiceView,
 } from '../../base/events/index.ts';
 import type { OperationKind, Stack } from '../../cloudformation/engine/index.ts';
-import type { ServiceResult, TaskResult } from './document.ts';
+import { toAppRunnerResult } from './apprunner-services.ts';
+import type {
+  AppRunnerServiceResult,
+  ServiceResult,
+  StackResult,
+  TaskResult,
+  WatchResult,
+} from './document.ts';
 
 interface ServiceResultInput {
   readonly stack: Stack;
@@ -56,7 +69,41 @@ export function buildServiceResults({
   });
 }
 
-function toServiceResult(logicalId: string, view: ServiceView, record: EventRecord): ServiceResult {
+/** A service in containers at the end of a command. */
+export interface ServiceState extends Required<WatchResult> {
+  readonly arn: string;
+  readonly record: EventRecord;
+  readonly tasks?: ServiceView;
+  readonly instances?: AppRunnerServiceView;
+}
+
+/** Replaces the snapshots of the services' handlers, but keeps their events. */
+export function addServiceStates(
+  result: StackResult,
+  states: readonly ServiceState[],
+): StackResult {
+  const find = (serviceArn: string) => states.find(({ arn }) => arn === serviceArn);
+  const services = result.services.map((old): ServiceResult => {
+    const { judgment, workingCount = 0, tasks, record } = find(old.serviceArn) ?? {};
+    if (!judgment || !tasks || !record) return old;
+    // The tasks of a failed edit explain the failure.
+    const { events, ...now } = toServiceResult(old.logicalId, tasks, record);
+    return { ...old, ...(result.failure === null && now), judgment, workingCount };
+  });
+  const appRunnerServices = result.appRunnerServices?.map((old): AppRunnerServiceResult => {
+    const { judgment, workingCount = 0, instances } = find(old.serviceArn) ?? {};
+    if (!judgment || !instances) return old;
+    const now = result.failure === null && toAppRunnerResult(old.logicalId as LogicalId, instances);
+    return { ...old, ...now, judgment, workingCount };
+  });
+  return { ...result, services, ...(appRunnerServices && { appRunnerServices }) };
+}
+
+function toServiceResult(
+  logicalId: string | null,
+  view: ServiceView,
+  record: EventRecord,
+): ServiceResult {
   const skippedRetries = listSkippedRetries(view, record);
   return {
     logicalId,

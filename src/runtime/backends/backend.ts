@@ -5,7 +5,12 @@ import type { Store } from '../../base/store/index.ts';
 import type { CompiledTemplate } from '../../input/language/index.ts';
 import type { ClusterLocation } from '../../output/result/index.ts';
 import type { WarmUp } from '../backing/index.ts';
-import type { CommandStreams, DriverContext } from '../containers/index.ts';
+import type {
+  CommandStreams,
+  ContainerTask,
+  DriverContext,
+  TaskFailure,
+} from '../containers/index.ts';
 import type { BuildResult, ImageBuild, ImageHolders, OrphanedContainer } from '../docker/index.ts';
 import type { Inbox } from '../loop/inbox.ts';
 import type { Controller } from '../loop/loop.ts';
@@ -207,12 +212,24 @@ export interface RuntimeConnection {
   /** Whether external work will start when this round ends. */
   hasQueuedWork(): boolean;
   isBusy(): boolean;
+  /** Set if it runs containers. */
+  readonly tasks?: TaskObserver;
   /** Resolves when backing services, such as load balancers, reflect the world. */
   flush?(): Promise<void>;
   /** Starts backing services in the background, ahead of their tasks. */
   warmUp?(request: WarmUp): void;
   /** Leaves tasks running. */
   close(): Promise<void>;
+}
+
+/** What a command can learn about the tasks in containers, apart from their state. */
+export interface TaskObserver {
+  /** The latest failures of the tasks of services since the connection was opened, oldest first. */
+  readonly failures: readonly TaskFailure[];
+  /** Runs the health checks of a task now. Resolves when the results, and any exit, are in the inbox. */
+  probe(world: World, key: EnvironmentKey, task: ContainerTask): Promise<void>;
+  /** Whether a port accepts connections. One that cannot be tried is assumed to. */
+  isListening(task: ContainerTask, container: string, port: number): Promise<boolean>;
 }
 
 /** Runs the tasks of one environment. */

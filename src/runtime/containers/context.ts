@@ -9,8 +9,8 @@ import type {
   ContainerTask,
   ContainerTaskEvent,
   DiscoveredImageFacts,
-  EssentialExit,
 } from './state.ts';
+import type { FailureContext } from './tasks/failures.ts';
 import type { SecretResolver } from './values.ts';
 
 export type CheckEffect = Extract<ContainerEffect, { type: 'check-target' }>;
@@ -47,6 +47,8 @@ export interface TrackedTask {
   readonly ending: AbortController;
   /** Aborted when the command exits and leaves the task running. */
   readonly closing: AbortSignal;
+  /** Whether its health checks are repeated between their scheduled times. */
+  isProbing?: boolean;
   /** Whether the containers of an earlier command are being inspected for the first time. */
   isAdopting?: boolean;
   /** Host ports that the task failed to bind. */
@@ -62,14 +64,12 @@ export interface TrackedTask {
 }
 
 /** The runtime's inputs for one iteration of the event loop. */
-export interface ContainerStepContext {
+export interface ContainerStepContext extends Pick<FailureContext, 'onFailure'> {
   readonly state: ContainerRuntimeState;
   readonly nowMs: EpochMs;
   /** For messages. Docker by default. */
   readonly runtimeName?: string;
   getStackOptions(owner: WorkloadOwner | null, spec: WorkloadSpec): ContainerStackOptions;
-  /** Also called if a restart policy then restarts the container. */
-  onEssentialExit?(exit: EssentialExit): void;
   /** Queues an effect, which starts after the current iteration. */
   request(effect: ContainerEffect): void;
 }

@@ -1,3 +1,4 @@
+import type { ProbeResponse, TargetCheck } from '../../aws/elbv2/index.ts';
 import { assertNever, type EnvironmentKey, type TaskId } from '../../base/common/index.ts';
 import { watchActivity } from './activity.ts';
 import type { BackingCoordinator } from './backing/coordinator.ts';
@@ -5,8 +6,8 @@ import { runTargetCheck } from './check-target.ts';
 import type { TrackedTask } from './context.ts';
 import type { ContainerEngine } from './engine.ts';
 import { createTargetExaminer } from './examine-targets.ts';
-import { probeTask, probeUntilListening } from './probes/loops.ts';
-import type { ContainerEffect, ContainerTask } from './state.ts';
+import { probeTask, probeUntilListening, repeatChecks, runCommandChecks } from './probes/loops.ts';
+import type { ContainerEffect, ContainerTask, TargetAddress } from './state.ts';
 import type { TaskTracker } from './task-tracker.ts';
 import { startAfterPortRelease } from './tasks/port-holders.ts';
 
@@ -16,6 +17,10 @@ export interface ContainerDriver {
   perform(env: EnvironmentKey, effect: ContainerEffect, task: ContainerTask): void;
   /** Watches tasks left by an earlier command and reports exits that occurred in the meantime. */
   adopt(env: EnvironmentKey, tasks: readonly ContainerTask[]): Promise<void>;
+  /** Runs the health checks of a task's containers now. Resolves when all about the task is reported. */
+  probe?(env: EnvironmentKey, task: ContainerTask): Promise<void>;
+  /** Sends a check whose result concerns only the caller. */
+  send?(check: TargetCheck, at: TargetAddress): Promise<ProbeResponse>;
   /** Removes labeled and journaled containers that belong to none of `tasks`. */
   removeUnknown(tasks: ReadonlySet<TaskId>, journaled: readonly string[]): Promise<void>;
   /** Reports the error of work in the background, as a lost engine or as a defect. */
@@ -91,6 +96,16 @@ export function createContainerDriver(
         });
       }
     },
+    async probe(env, task) {
+      const tracked = tracker.getOrAdd(env, task);
+      if (engine.probes && !tracked.isProbing) {
+        const subject = [tracker.context, access, engine.probes, tracked] as const;
+        tracker.track(tracked, runCommandChecks(...subject));
+        repeatChecks(...subject).catch(tracker.fail);
+      }
+      await Promise.all(tracked.pending);
+    },
+    send: (check, at) => engine.targets.send(check, at, tracker.closing),
     removeUnknown: engine.removeUnknown,
     fail: tracker.fail,
     isBusy: () => tracker.all().some(({ pending }) => pending.size > 0),

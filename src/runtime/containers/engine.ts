@@ -40,8 +40,11 @@ export interface TargetAccess {
 }
 
 export interface ContainerProbes {
-  /** Runs a container's health check once. Undefined if it timed out or the container is gone. */
-  runHealthCheck(tracked: TrackedTask, container: string): Promise<CommandResult | undefined>;
+  /** Runs a container's health check once. Undefined if the container is gone. */
+  runHealthCheck(
+    tracked: TrackedTask,
+    container: string,
+  ): Promise<CommandResult | 'timed-out' | undefined>;
   /** Returns the last lines that a container printed. */
   readOutput(task: ContainerTask, container: string): Promise<readonly string[]>;
 }

@@ -106,7 +106,7 @@ export {
   type ServerVariable,
 } from './server-variables.ts';
 export { listStandIns, toStandIns } from './stand-ins.ts';
-export type { EssentialExit, LocalSite, MissingValue } from './state.ts';
+export type { LocalSite, MissingValue, VersionProof } from './state.ts';
 export {
   type ApplicationCall,
   type ContainerExit,
@@ -140,11 +140,13 @@ export {
   suggestImage,
   suggestMigration,
 } from './suggest-entry.ts';
+export { findPublishedAddress } from './target-checks.ts';
 export { addHostnameVariable, listHostnameAssumptions, toPrivateDnsName } from './task-address.ts';
 export { getTaskPlatform, selectImage } from './task-plan.ts';
 export { createTaskTracker, type TaskTracker } from './task-tracker.ts';
 export { getContainerDefinition, getContainerState } from './tasks/container-views.ts';
 export { EXEC_FORMAT, hasMemoryLimit, isCheckedOnWrongPort, readExitLog } from './tasks/exits.ts';
+export { isDeliberateExit, type TaskFailure } from './tasks/failures.ts';
 export { TaskInterruptedError } from './tasks/interruptions.ts';
 export { haltTask, resumeTasks } from './tasks/lifecycle.ts';
 export { requireHostPorts } from './tasks/port-holders.ts';

@@ -6,6 +6,7 @@ import type { ContainerTaskEvent } from './state.ts';
 import { describeTaskSigns, requestTargetCheck } from './target-checks.ts';
 import { applyTaskEvent } from './tasks/apply-event.ts';
 import { handleDependencyTimeout } from './tasks/container-lifecycle.ts';
+import { recordFailure } from './tasks/failures.ts';
 import { isStillUp, startContainerTask, stopContainerTask } from './tasks/lifecycle.ts';
 
 /** Runs tasks as Docker containers in real time. */
@@ -27,6 +28,10 @@ export function createContainerRuntime(
       const { activity, evidence } = task === undefined ? {} : describeTaskSigns(task);
       if (task && activity === 'idle' && evidence !== undefined) task.hasFailedEarly = true;
       stopContainerTask(context, id);
+    },
+    reportUnhealthy(id) {
+      const task = tasks[id];
+      if (task?.phase === 'up') recordFailure(context, task, { kind: 'check' });
     },
     isStillUp: (task) => isStillUp(context, task),
     observations: () => drainQueue(context.state.seen),

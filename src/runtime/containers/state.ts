@@ -59,6 +59,8 @@ export interface ContainerRuntimeState extends ObservationState {
   configuredUrls?: { [service: string]: readonly string[] };
   /** By service: the version that works, which keeps its images when their names get other contents. */
   soundVersions?: { [service: string]: SoundVersion };
+  /** By service: what the watches of its tasks have shown. */
+  watchResults?: { [service: string]: WatchResult };
   /** By service of a stopped stack: a task that it ran, with which the next deployment compares. */
   lastTasks?: { [service: string]: ContainerTask };
   /** The names of the containers that have crashed under emulation. Their images are built for this machine. */
@@ -82,6 +84,25 @@ export interface SoundVersion {
   readonly images: { readonly [container: string]: ImageVersion };
   /** The dependencies without which it works. */
   readonly lacking?: readonly string[];
+}
+
+export interface WatchResult {
+  readonly stackId: StackId;
+  /** Whether any version of the service has worked. False if the only ones have failed. */
+  readonly hasWorked: boolean;
+  proof?: VersionProof;
+}
+
+/** A version that has passed its watch. A failure of one of its tasks removes this. */
+export interface VersionProof {
+  readonly deployment: string;
+  /** By container. */
+  readonly images: { readonly [container: string]: ImageVersion };
+  /** Identifies the rest of the plan of its tasks, and the secrets that they got. */
+  readonly digest: string;
+  /** How many tasks ran together, and for how long. */
+  readonly taskCount: number;
+  readonly watchedMs: number;
 }
 
 export interface ImageVersion {
@@ -234,6 +255,8 @@ export interface ContainerTask {
    */
   phase: 'preparing' | 'up' | 'ending';
   readonly containers: { [name: string]: TaskContainer };
+  /** When it was created, or a restart policy last restarted it. Absent up to release 0.10.0. */
+  attemptAtMs?: EpochMs;
   /** Whether every container has started at least once. */
   isRunning: boolean;
   /** Why the task is stopping. `endsAtMs` is when it started to stop. */
@@ -575,19 +598,16 @@ export interface ContainerExit {
   /** See `ContainerView`. */
   readonly isPreStart?: true;
   readonly preStartLine?: string;
+  /** For how long the container ran, if the engine says so. */
+  readonly ranMs?: number;
+  /** Set if it had already exited when it was to be stopped. */
+  readonly hadExited?: true;
   /** Set if the emulation of another architecture may have ended it. */
   readonly isEmulatorCrash?: true;
   /** Set if the engine cannot restart the container, whatever its restart policy. */
   readonly isFinal?: true;
   /** Set if the container needed something that exists only on AWS. */
   readonly onlyHere?: LocalProblem;
-}
-
-/** An essential container that ended by itself, or was stopped from outside. */
-export interface EssentialExit {
-  readonly task: ContainerTask;
-  readonly container: string;
-  readonly exit: ContainerExit;
 }
 
 export function createContainerRuntimeState(): ContainerRuntimeState {

@@ -42,7 +42,7 @@ function getGroupName(targetGroup: string): string {
   return targetGroup.split('/').at(-2) ?? targetGroup;
 }
 
-function findPublishedAddress(
+export function findPublishedAddress(
   { spec: { networkMode }, containers }: ContainerTask,
   { container, port, otherPort }: TargetCheck,
 ): TargetAddress | undefined {

@@ -1,20 +1,19 @@
 // What happens in a world during the smoke test of this command. It is not saved.
 
 import type { LocalProblem } from '../../aws/task-runtime/index.ts';
-import type { EssentialExit } from '../containers/state.ts';
+import type { TaskFailure } from '../containers/index.ts';
 import type { World } from './world.ts';
 
-export interface TestedExit extends EssentialExit {
+export type TestedExit = Extract<TaskFailure, { kind: 'exit' }> & {
   /** Set if this machine or a deliberate stop is the cause. */
   readonly excuse?: Pick<LocalProblem, 'text' | 'hint'>;
-}
+};
 
 export interface TestWindow {
   /** The AWS calls from this time on count as those of the test. */
   readonly startedAtMs: number;
-  /** The exits of the new version during the test. */
+  /** The exits of the new version during the test. Empty until it has ended. */
   readonly exits: readonly TestedExit[];
-  onExit(exit: EssentialExit): void;
 }
 
 const windows = new WeakMap<World, TestWindow>();

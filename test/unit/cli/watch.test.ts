@@ -113,6 +113,16 @@ test('changes are reported once, after they stop', (t) => {
   }
 });
 
+test('a watch of an assembly says that edits need a new synthesis', async (t) => {
+  const { folder, write } = createStackFolder(t);
+  const target = write('Web.template.json', QUEUE);
+  const properties = { templateFile: 'Web.template.json' };
+  const artifacts = { Web: { type: 'aws:cloudformation:stack', properties } };
+  write('manifest.json', { version: '36.0.0', artifacts });
+  assert.match(await startWatch(t, [folder]).next(), /needs a new synthesis/);
+  assert.doesNotMatch(await startWatch(t, [target]).next(), /synthesis/);
+});
+
 test('the watch settings of cdk.json select the sources', () => {
   const select = (settings: Parameters<typeof createSourceFilter>[1], files: readonly string[]) => {
     const { isIncluded, isExcluded } = createSourceFilter('.', settings, ['out', 'report.html']);

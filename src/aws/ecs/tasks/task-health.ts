@@ -124,6 +124,7 @@ function handleFailedCheck(
   const conclusive = judgment === 'conclusive' && { isConclusive: true as const };
   task.stop = { code: 'ServiceSchedulerInitiated', reason, isFailure: true, ...conclusive };
   setTaskPhase(state, task, 'unhealthy');
+  context.runtime.reportUnhealthy?.(task.id);
 }
 
 /** Lists the targets of a real container that their scheduled checks have not made healthy yet. */

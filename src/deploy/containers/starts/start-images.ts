@@ -8,8 +8,8 @@ import type { FailedBuild } from '../build-failures.ts';
 import { describeFailedBuild } from '../build-findings.ts';
 import { type BuiltImage, runBuilds, selectBuilt } from '../build-images.ts';
 import type { PlannedBuild } from '../container-plan.ts';
+import type { ContainerRunner } from '../stack-waiter.ts';
 import type { PlannedStart } from '../task-start.ts';
-import type { ContainerRunner } from '../watcher.ts';
 import type { StartResult } from './start-result.ts';
 import type { StatedStart } from './stated-tasks.ts';
 

@@ -27,8 +27,12 @@ export function describeRetry(task: ContainerTask | undefined): StartFailure | u
   };
 }
 
-export function concludeStart(world: World, { service, task }: PlannedStart): StartResult {
-  if (task.isReady() && !task.keepsFailing()) {
+export function concludeStart(
+  world: World,
+  { service, task }: PlannedStart,
+  isWorking = false,
+): StartResult {
+  if (isWorking) {
     const failure = describeRetry(findServiceTask(world, service));
     if (failure === undefined) return { outcome: 'healthy', findings: task.listWarnings() };
     return {

@@ -1,18 +1,12 @@
 // Starts one task of each service, after the services that it needs, and follows it to its result.
 
-import { createEcs } from '../../../aws/ecs/index.ts';
-import {
-  type EpochMs,
-  omitUndefined,
-  SECOND_MS,
-  toEnvironmentKey,
-} from '../../../base/common/index.ts';
-import { getWaitLimitMs } from '../../../cloudformation/resources/providers.ts';
+import { omitUndefined, SECOND_MS, toEnvironmentKey } from '../../../base/common/index.ts';
 import { type ContainerTask, listStandIns } from '../../../runtime/containers/index.ts';
-import { createEcsContext } from '../../../runtime/world/index.ts';
 import { findServiceTask } from '../../outcomes/stack-services.ts';
 import type { ResolvedDeploy, StartControl, StartObstacle } from '../../requests/index.ts';
 import type { Session } from '../../workspace/transaction.ts';
+import { createServiceWatch, type JudgedService } from '../service-watch.ts';
+import type { ContainerRunner, StackWaiter } from '../stack-waiter.ts';
 import {
   describeUnhealthy,
   formatSeconds,
@@ -22,44 +16,38 @@ import {
   readStartSigns,
   type StartSigns,
 } from '../start-signs.ts';
+import { NO_WATCH, resolveWatchAges, type WatchAges } from '../task-ages.ts';
 import type { PlannedStart } from '../task-start.ts';
-import type { WatchAges } from '../unproven-tasks.ts';
-import { describeUnprovenTasks, getLeftMs, listUnprovenTasks } from '../unproven-tasks.ts';
-import type { ContainerRunner, StackWaiter } from '../watcher.ts';
-import { resolveWatchAges, watchTasks } from '../watcher.ts';
+import { describeUnwatched } from '../watch-results.ts';
+import { watchServices } from '../watcher.ts';
 import { concludeStart, describeRetry, type StartResult } from './start-result.ts';
 
 const NOTE_INTERVAL_MS = 10 * SECOND_MS;
 const FIRST_NOTE_MS = 5 * SECOND_MS;
 
-/** @param isUnneeded - Ends the watch of a task that runs only for others */
+/** How a start relates to the others. */
+interface StartLinks {
+  onReady(): void;
+  /** Ends the watch of a task that runs only for others. */
+  isUnneeded(): boolean;
+}
+
 async function watchStart(
   waiter: StackWaiter,
   planned: PlannedStart,
   ages: WatchAges,
   control: StartControl | undefined,
-  isUnneeded: () => boolean,
+  { onReady, isUnneeded }: StartLinks,
 ): Promise<StartResult | undefined> {
-  const { world, stabilizing, note } = waiter;
+  const { world, note } = waiter;
   const { id, service, task, isSelected } = planned;
   const { stack, logicalId, arn } = service;
   const key = toEnvironmentKey(stack.place);
-  const limitMs = getWaitLimitMs(stabilizing, stack.resources[logicalId]?.properties ?? {});
-  const deadlineMs = world.nowMs + Math.max(limitMs, ages.ageMs);
   let noteAtMs = world.nowMs + FIRST_NOTE_MS;
-  let readyAtMs: EpochMs | undefined;
+  let wasReady = false;
   let isDoubted = false;
   let notedCause: string | undefined;
   const readSigns = () => readStartSigns(findServiceTask(world, service), world.nowMs);
-  const getWatchLeftMs = (): number => {
-    const tasks = ages.ageMs > 0 ? listUnprovenTasks(world, stack, ages, world.nowMs, arn) : [];
-    return getLeftMs(world, tasks);
-  };
-  const isOver = (): boolean =>
-    task.keepsFailing() ||
-    isUnneeded() ||
-    (world.nowMs >= deadlineMs &&
-      world.nowMs >= deadlineMs + createEcs(createEcsContext(world, key)).getDelayMs(arn));
   const beginControl = (signs: StartSigns | undefined): void => {
     const failure = task.findFailure() ?? describeRetry(signs?.task);
     if (failure === undefined && !(signs && looksBroken(signs))) return;
@@ -71,50 +59,60 @@ async function watchStart(
       standIns: state ? listStandIns(state, arn) : [],
     });
   };
-  const describeWait = (signs: StartSigns | undefined): string => {
+  const describeWait = (
+    signs: StartSigns | undefined,
+    { isReady, wait }: JudgedService,
+  ): string => {
     if (signs === undefined) return describeUnstarted(findServiceTask(world, service));
     const { failing, ageMs, task: running } = signs;
     const seen = running.retrying
       ? `only retrying, for lack of ${running.retrying.name},`
       : failing?.summary;
     const allowedMs = getAllowedMs(world, service, running);
-    if ((task.isReady() && !signs.hasRelapsed) || allowedMs === 0)
-      return `${seen ?? (running.probes ? 'healthy' : 'running')} after ${formatSeconds(ageMs)}; watching it for another ${formatSeconds(getWatchLeftMs())}`;
+    const leftMs = wait ? wait.untilMs - world.nowMs : ages.ageMs - ageMs;
+    if (isReady || allowedMs === 0)
+      return `${seen ?? (running.probes ? 'healthy' : 'running')} after ${formatSeconds(ageMs)}; watching it for another ${formatSeconds(leftMs)}`;
     return describeUnhealthy(signs, allowedMs);
   };
-  const conclude = (): StartResult => {
+  const conclude = (judged: JudgedService): StartResult => {
     const signs = readSigns();
-    const result = concludeStart(world, planned);
+    const result = concludeStart(world, planned, judged.judgment === 'working');
     if (result.failure) {
       const { kind, uptimeMs } = task.findFailure() ?? result.failure;
-      const ranMs = kind === 'exit' || readyAtMs !== undefined ? uptimeMs : 0;
+      const ranMs = kind === 'exit' || wasReady ? uptimeMs : 0;
       return {
         ...result,
         failure: { ...result.failure, ...omitUndefined({ uptimeMs: ranMs }) },
       };
     }
     if (result.outcome !== 'healthy') return result;
-    const assumptions = ages.ageMs > 0 ? describeUnprovenTasks(world, stack, ages, arn) : [];
+    const assumptions = [
+      (watch.rules.ages.ageMs > 0 && describeUnwatched(world, watch, judged)) || [],
+    ].flat();
     return { ...result, assumptions, ...(signs?.task.probes && { passedChecks: true }) };
   };
   note?.(`Starting one task of ${logicalId} in stack ${stack.stackName}`);
-  task.begin();
-  await watchTasks(waiter, {
-    ages,
-    service: arn,
-    isReady: () => isSelected && task.isReady() && !readSigns()?.hasRelapsed,
-    shouldStop() {
-      const signs = readSigns();
-      if (task.isReady()) readyAtMs ??= world.nowMs;
-      if (control && !isDoubted) beginControl(signs);
-      if (isOver()) return true;
-      if (world.nowMs < noteAtMs && signs?.failing?.cause === notedCause) return false;
-      if (isSelected || !task.isReady()) note?.(`${logicalId}: ${describeWait(signs)}`);
+  const rules = { ages: isSelected ? ages : NO_WATCH, started: task.begin(), isTrial: true };
+  const watch = createServiceWatch(waiter, service, rules);
+  const observe = (judged: JudgedService): boolean => {
+    const signs = readSigns();
+    wasReady ||= judged.isReady;
+    if (wasReady) onReady();
+    if (control && !isDoubted) beginControl(signs);
+    const isDue = world.nowMs >= noteAtMs || signs?.failing?.cause !== notedCause;
+    if (isDue && judged.judgment === 'waiting') {
+      note?.(`${logicalId}: ${describeWait(signs, judged)}`);
       [noteAtMs, notedCause] = [world.nowMs + NOTE_INTERVAL_MS, signs?.failing?.cause];
-      return false;
-    },
-  });
-  return waiter.isCutOff() ? undefined : conclude();
+    }
+    return isUnneeded();
+  };
+  for (;;) {
+    const [judged] = await watchServices(waiter, [watch], { observe: (all) => all.some(observe) });
+    if (judged === undefined || waiter.isCutOff()) return undefined;
+    if (isSelected || judged.judgment !== 'working' || isUnneeded()) return conclude(judged);
+    // Others use it, so it is judged until they are.
+    await waiter.until(() => isUnneeded() || watch.judge(waiter).judgment !== 'working');
+  }
 }
 
 function describeUnstarted(task: ContainerTask | undefined): string {
@@ -135,14 +133,13 @@ export async function startServices(
   control?: StartControl,
 ): Promise<ReadonlyMap<PlannedStart, StartResult>> {
   const { world } = session;
-  const begun = new Set<PlannedStart>();
+  const ready = new Set<PlannedStart>();
   const results = new Map<PlannedStart, StartResult>();
   // The versions would share an emulator of the user's, too.
   const runsAlone =
     request.awsEndpoint !== undefined ||
     all.some(({ task }) => hasFixedPorts(world, task.taskDefinition));
-  const isSettled = (one: PlannedStart): boolean =>
-    results.has(one) || (begun.has(one) && one.task.isReady());
+  const isSettled = (one: PlannedStart): boolean => results.has(one) || ready.has(one);
   // Services that need each other start together.
   const canBegin = (one: PlannedStart): boolean =>
     all.every((other) => !needs(one, other) || needs(other, one) || isSettled(other));
@@ -151,9 +148,11 @@ export async function startServices(
     const waiter = await runner.createWaiter(session, one.service.stack);
     await waiter.until(() => canBegin(one) || isOver());
     if (waiter.isCutOff() || isOver()) return waiter;
-    begun.add(one);
     const own = one.isSelected && !runsAlone ? control : undefined;
-    const result = await watchStart(waiter, one, resolveWatchAges(request), own, isOver);
+    const result = await watchStart(waiter, one, resolveWatchAges(request), own, {
+      onReady: () => ready.add(one),
+      isUnneeded: isOver,
+    });
     if (result !== undefined) results.set(one, result);
     return waiter;
   };

@@ -14,8 +14,8 @@ import { awaitStatedTask, startStatedTask } from '../../handlers/one-off-tasks.t
 import { mayRunTask, readSdkCall } from '../../handlers/stated-runs.ts';
 import type { StackService } from '../../outcomes/stack-services.ts';
 import type { Session } from '../../workspace/transaction.ts';
+import type { ContainerRunner } from '../stack-waiter.ts';
 import type { PlannedStart, TaskStart } from '../task-start.ts';
-import type { ContainerRunner } from '../watcher.ts';
 
 export interface StatedStart {
   readonly service: Pick<StackService, 'stack' | 'logicalId'>;

@@ -3,6 +3,7 @@
 import { describeOrigin, isAppInput, isGuess, type Origin } from '../../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
 import type { StackModels, TracedInput } from '../../../input/language/index.ts';
+import { markUnproven } from '../../../output/result/index.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import { listStackModels } from '../../../runtime/loop/known-images.ts';
 import { listAllStacks, type World } from '../../../runtime/world/index.ts';
@@ -64,10 +65,14 @@ export function addFindingOrigins(
 }
 
 /** As in `check`, a version that fails where the previous one worked is an error, whatever Dockerfile was guessed. */
-function breaksWorkingService({ result, soundServices = [] }: StackReport): boolean {
-  const { failure, services, forcedDeployments = [] } = result;
+function breaksWorkingService({ result, nested = [], soundServices = [] }: StackReport): boolean {
+  const { failure, services } = result;
+  const failing = [result, ...nested]
+    .flatMap((one) => [...one.services, ...(one.appRunnerServices ?? [])])
+    .filter(({ judgment }) => judgment === 'failing');
   return (
-    [...forcedDeployments, ...soundServices].includes(failure?.logicalId ?? '') ||
+    soundServices.includes(failure?.logicalId ?? '') ||
+    soundServices.some((path) => failing.some((one) => one.logicalId === path.split('/').at(-1))) ||
     services.some(
       ({ logicalId, deployments }) =>
         logicalId === failure?.logicalId &&
@@ -88,7 +93,21 @@ function toOrigin({ origin, stackName }: TracedInput, finding: Finding): Origin 
  * A warning about a placeholder says nothing about the template, so it becomes a note.
  */
 export function applyGuessPolicy(report: StackReport): StackReport {
-  return { ...report, findings: report.findings.map(weakenFinding) };
+  return {
+    ...report,
+    findings: report.findings.map((one) => (one.keepsFailing ? one : weakenFinding(one))),
+  };
+}
+
+/** A guess can explain why the tasks of a service keep failing, but it is no evidence that they work. */
+export function doubtOutages(report: StackReport): StackReport {
+  const isDoubted = (one: Finding): boolean =>
+    one.keepsFailing === true && one.severity === 'warning' && one.restsOn?.some(isGuess) === true;
+  if (!report.findings.some(isDoubted)) return report;
+  const findings = report.findings.map((one) =>
+    isDoubted(one) ? weakenFinding({ ...one, severity: 'error' }) : one,
+  );
+  return { ...report, findings, result: markUnproven(report.result) };
 }
 
 const NAMES_SHOWN = 3;

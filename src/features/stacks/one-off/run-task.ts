@@ -12,7 +12,7 @@ import {
 import { existsSync, resolve } from '../../../base/host/index.ts';
 import type { Stack } from '../../../cloudformation/engine/index.ts';
 import { createSlowStepNotes } from '../../../deploy/containers/slow-steps.ts';
-import type { StackWaiter } from '../../../deploy/containers/watcher.ts';
+import type { StackWaiter } from '../../../deploy/containers/stack-waiter.ts';
 import { createRunner, type RunnerOptions } from '../../../deploy/execution/run-operation.ts';
 import { syncTime } from '../../../deploy/execution/run-world.ts';
 import type { OneOffTask } from '../../../deploy/handlers/one-off-tasks.ts';

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SECOND_MS, summarizeOutput } from '../../../base/common/index.ts';
 import { compareServices } from '../../../deploy/containers/outdated-services.ts';
-import type { StackWaiter } from '../../../deploy/containers/watcher.ts';
+import type { StackWaiter } from '../../../deploy/containers/stack-waiter.ts';
 import type { DeployedStack } from '../../../deploy/execution/deploy-stacks.ts';
 import type { OperationRunner } from '../../../deploy/execution/run-operation.ts';
 import { isAborted } from '../../../deploy/execution/run-operation.ts';
@@ -15,6 +15,7 @@ import { describeWithheldOutputs, skipTest } from '../../../output/result/index.
 import { isRealTime, requireBackend } from '../../../runtime/backends/backends.ts';
 import { maskContainerOutput } from '../../../runtime/backends/containers/saved-output.ts';
 import type { World } from '../../../runtime/world/index.ts';
+import { awaitListeners } from './await-listeners.ts';
 import { listDatabaseVariables } from './database-urls.ts';
 import { executeTest } from './execute-test.ts';
 import { writeOutputsFile } from './outputs-file.ts';
@@ -96,6 +97,7 @@ async function runSmokeTest(
   const mask = (lines: readonly string[]): readonly string[] =>
     maskContainerOutput(lines.slice(-KEPT_LINES), world).map((line) => line.slice(0, KEPT_COLUMNS));
   if (withheld.length > 0) request.note?.(describeWithheldOutputs(withheld));
+  await awaitListeners(waiter, Object.values(inputs.env), signal);
   request.note?.('Running the test');
   const reading = new AbortController();
   try {

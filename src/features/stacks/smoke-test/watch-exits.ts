@@ -1,21 +1,19 @@
-// Records the essential containers of the new version that exit during a smoke test.
+// Selects the essential containers of the new version that exit during a smoke test.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findLatestDeployment } from '../../../deploy/containers/latest-deployment.ts';
-import type { StackWaiter } from '../../../deploy/containers/watcher.ts';
-import { isAtRest, SETTLE_TIMEOUT_MS } from '../../../deploy/containers/watcher.ts';
+import type { StackWaiter } from '../../../deploy/containers/stack-waiter.ts';
+import { isAtRest, SETTLE_TIMEOUT_MS } from '../../../deploy/containers/stack-waiter.ts';
 import type { DeployedStack } from '../../../deploy/execution/deploy-stacks.ts';
 import { listStackServices } from '../../../deploy/outcomes/stack-services.ts';
-import { type EssentialExit, findLocalCause } from '../../../runtime/containers/index.ts';
+import { findLocalCause, isDeliberateExit } from '../../../runtime/containers/index.ts';
 import { setTestWindow, type TestedExit } from '../../../runtime/world/index.ts';
 
-/** A clean exit, and those after SIGINT, SIGKILL and SIGTERM, as with `docker stop`. */
-const DELIBERATE_CODES = [0, 130, 137, 143];
 const POLL_MS = 100;
 
 /** @returns a function that ends the watch, and waits until the calls of the ended tasks are known */
 export function watchExits(
-  { world, isCutOff }: StackWaiter,
+  { world, tasks, isCutOff }: StackWaiter,
   stacks: readonly DeployedStack[],
   startedAtMs: number,
 ): () => Promise<void> {
@@ -23,17 +21,17 @@ export function watchExits(
   const deployments = own
     .flatMap((stack) => listStackServices(world, stack))
     .map((service) => `${service.arn} ${findLatestDeployment(world, service).deployment}`);
-  const exits: TestedExit[] = [];
-  let isOpen = true;
-  const onExit = (ended: EssentialExit): void => {
-    const { owner, labels } = ended.task.spec;
-    if (!isOpen || !deployments.includes(`${owner} ${labels['deployment']}`)) return;
-    const excuse = findExcuse(ended);
-    exits.push({ ...ended, ...(excuse && { excuse }) });
-  };
-  setTestWindow(world, { startedAtMs, exits, onExit });
+  const earlier = new Set(tasks?.failures);
+  setTestWindow(world, { startedAtMs, exits: [] });
   return async () => {
-    isOpen = false;
+    const exits = (tasks?.failures ?? []).flatMap((one): TestedExit | [] => {
+      const { owner, labels } = one.task.spec;
+      const isNew = !earlier.has(one) && deployments.includes(`${owner} ${labels['deployment']}`);
+      if (!isNew || one.kind !== 'exit') return [];
+      const excuse = findExcuse(one);
+      return { ...one, ...(excuse && { excuse }) };
+    });
+    setTestWindow(world, { startedAtMs, exits });
     const limitMs = Date.now() + SETTLE_TIMEOUT_MS;
     const isSettled = (): boolean => own.every((stack) => isAtRest(world, stack));
     // The deployment keeps the world running until the test has ended.
@@ -42,8 +40,8 @@ export function watchExits(
   };
 }
 
-function findExcuse({ task, container, exit }: EssentialExit): TestedExit['excuse'] {
-  if (DELIBERATE_CODES.includes(exit.exitCode) && !exit.outOfMemory)
+function findExcuse({ task, container, exit }: TestedExit): TestedExit['excuse'] {
+  if (isDeliberateExit(exit))
     return {
       text: 'It ended cleanly, or was stopped from outside',
       hint: 'ECS replaces such a task.',

@@ -19,7 +19,6 @@ import {
   createContainerProbe,
   createContainerRuntime,
   type DriverContext,
-  type EssentialExit,
   resumeTasks,
   type StateIdentity,
   stepContainerRuntime,
@@ -28,16 +27,12 @@ import type { ExternalEvent } from '../../loop/inbox.ts';
 import type { Controller } from '../../loop/loop.ts';
 import { digestPreStartTasks } from '../../loop/pre-start-tasks.ts';
 import { selectTaskImages } from '../../loop/task-images.ts';
-import {
-  bindToWorld,
-  createLoadBalancerContext,
-  getTestWindow,
-  type World,
-} from '../../world/index.ts';
+import { bindToWorld, createLoadBalancerContext, type World } from '../../world/index.ts';
 import type { ConnectOptions, RuntimeConnection } from '../backend.ts';
 import { configureTask, type TaskConfiguration } from './configure-task.ts';
 import { createGivenVariableReader } from './given-values.ts';
 import { noteContainerSecrets } from './saved-output.ts';
+import { createTaskObserver } from './task-observer.ts';
 import { digestGivenSecrets, digestStackSecrets } from './task-secrets.ts';
 import { createValueSource } from './values.ts';
 
@@ -171,6 +166,7 @@ export function createContainerConnection(
 ): RuntimeConnection {
   let queued = [...initial];
   let lost: string | undefined;
+  const { addFailure, ...tasks } = createTaskObserver(driver, createStepContext);
   const flush = (key: EnvironmentKey, { tasks }: ContainerRuntimeState) => {
     const due = queued.filter((entry) => entry.key === key);
     queued = queued.filter((entry) => entry.key !== key);
@@ -200,8 +196,10 @@ export function createContainerConnection(
       return lost;
     },
     controllers: [monitor],
+    tasks,
     attach(world, key) {
-      const context = createStepContext(world, key, (effect) => queued.push({ key, effect }));
+      const queue = (effect: Effect) => queued.push({ key, effect });
+      const context = createStepContext(world, key, queue, addFailure);
       return {
         runtime: createContainerRuntime(
           context,
@@ -245,6 +243,7 @@ export function createStepContext(
   world: World,
   key: EnvironmentKey,
   request: (effect: Effect) => void,
+  onFailure?: ContainerStepContext['onFailure'],
 ): ContainerStepContext {
   const state = assertDefined(world.docker[key], 'the environment has runtime state');
   return bindToWorld(world, {
@@ -253,7 +252,7 @@ export function createStepContext(
     ...(world.cluster && { runtimeName: 'Kubernetes' }),
     getStackOptions: (_: ServiceArn | null, spec: WorkloadSpec) =>
       selectTaskImages(world, state, spec),
-    onEssentialExit: (exit: EssentialExit) => getTestWindow(world)?.onExit(exit),
+    ...(onFailure && { onFailure }),
   });
 }
 

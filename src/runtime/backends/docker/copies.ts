@@ -50,5 +50,6 @@ function detachWorld(world: World): void {
     delete state.loadBalancers;
     delete state.sites;
     delete state.testServers;
+    delete state.watchResults;
   }
 }

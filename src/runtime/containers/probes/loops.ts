@@ -1,4 +1,4 @@
-// Observes the containers of `check` between their scheduled health checks.
+// Observes containers between their scheduled health checks.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ContainerDefinition } from '../../../aws/task-runtime/index.ts';
@@ -26,12 +26,45 @@ export async function probeTask(
   tracked: TrackedTask,
 ): Promise<void> {
   await Promise.all([
+    repeatChecks(context, access, engine, tracked),
+    readOutput(context, engine, tracked),
+  ]);
+}
+
+/** Resolves when the probes end. */
+export async function repeatChecks(
+  context: DriverContext,
+  access: TargetAccess,
+  engine: ContainerProbes,
+  tracked: TrackedTask,
+): Promise<void> {
+  tracked.isProbing = true;
+  await Promise.all([
     probeTargets(context, access, tracked),
     ...tracked.task.spec.containers.map((one) =>
       probeCommand(context, access, engine, tracked, one),
     ),
-    readOutput(context, engine, tracked),
   ]);
+  tracked.isProbing = false;
+}
+
+/** Runs the health check of each essential container once. */
+export async function runCommandChecks(
+  context: DriverContext,
+  access: TargetAccess,
+  engine: ContainerProbes,
+  tracked: TrackedTask,
+): Promise<void> {
+  const { task, env } = tracked;
+  const checked = task.spec.containers.filter(
+    ({ name, essential, healthCheck }) => essential && healthCheck && !isOmitted(task, name),
+  );
+  const run = async ({ name }: ContainerDefinition): Promise<void> => {
+    if ((await runCommandCheck(context, access, engine, tracked, name)) !== 'timed-out') return;
+    const failure = describeCommandProbe(name, '', false);
+    context.emit(env, { type: 'probed', task: task.spec.task, check: name, failure });
+  };
+  await Promise.all(checked.map(run));
 }
 
 /** Returns whether the task still runs afterward. */
@@ -111,28 +144,41 @@ async function probeCommand(
   tracked: TrackedTask,
   { name, healthCheck }: ContainerDefinition,
 ): Promise<void> {
-  const { task, env, closing } = tracked;
+  const { task } = tracked;
   if (healthCheck === undefined || isOmitted(task, name)) return;
-  const readSockets = () => access.readSocketTable(task, name, closing);
   const sinceMs = performance.now();
   let restMs = SECOND_MS;
   while ((await pause(tracked, restMs)) && needsProbes(tracked, sinceMs)) {
     if (task.containers[name]?.status !== 'running') continue;
     const atMs = performance.now();
-    const result = await engine.runHealthCheck(tracked, name);
+    await runCommandCheck(context, access, engine, tracked, name);
     restMs = Math.max(
       SECOND_MS,
       Math.min(AGE_SHARE * (atMs - sinceMs), COMMAND_INTERVAL_MS_MAX),
       Math.min(REST_FACTOR * (performance.now() - atMs), healthCheck.intervalMs),
     );
-    if (result === undefined) continue;
-    const output = result.lines.join('\n');
-    const failure =
-      result.exitCode === 0
-        ? undefined
-        : describeCommandProbe(name, output, await isCheckedOnWrongPort(task, output, readSockets));
-    context.emit(env, { type: 'probed', task: task.spec.task, check: name, failure });
   }
+}
+
+/** Reports the result of a check that has ended. */
+async function runCommandCheck(
+  context: DriverContext,
+  access: TargetAccess,
+  engine: ContainerProbes,
+  tracked: TrackedTask,
+  name: string,
+): Promise<'timed-out' | undefined> {
+  const { task, env, closing } = tracked;
+  const result = await engine.runHealthCheck(tracked, name);
+  if (result === undefined || result === 'timed-out') return result;
+  const output = result.lines.join('\n');
+  const readSockets = () => access.readSocketTable(task, name, closing);
+  const failure =
+    result.exitCode === 0
+      ? undefined
+      : describeCommandProbe(name, output, await isCheckedOnWrongPort(task, output, readSockets));
+  context.emit(env, { type: 'probed', task: task.spec.task, check: name, failure });
+  return undefined;
 }
 
 /** Only its output shows whether a task without health checks got past its start. */

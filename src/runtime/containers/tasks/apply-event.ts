@@ -36,6 +36,8 @@ export function applyTaskEvent(context: ContainerStepContext, event: ContainerTa
     case 'container-started':
       return handleContainerStart(context, task, event.container, event.bindings);
     case 'start-failed':
+      // A task that was running can only have lost its network.
+      if (event.wasMissed && task.isRunning) return haltTask(context, task, event.reason);
       return failTaskStart(context, task, event);
     case 'container-ended':
       if (event.isEmulatorCrash)

@@ -19,6 +19,7 @@ import {
   getContainerState,
   toTaskContainerViews,
 } from './container-views.ts';
+import { recordFailure } from './failures.ts';
 import { beginTaskShutdown, failTaskStart, recordExit } from './lifecycle.ts';
 
 export function startReadyContainers(context: ContainerStepContext, task: ContainerTask): void {
@@ -85,14 +86,16 @@ export function handleContainerExit(
   const container = getContainerState(task, name);
   if (container.status !== 'running') return;
   const definition = getContainerDefinition(task, name);
-  if (task.phase === 'up' && definition.essential)
-    context.onEssentialExit?.({ task, container: name, exit });
+  const canRestart = task.phase === 'up' && !exit.isFinal;
+  const isLeftOut = canRestart && omitRejectingSidecar(context, task, name, exit);
+  const isFailure = task.phase === 'up' && definition.essential && !isLeftOut;
+  if (isFailure) recordFailure(context, task, { kind: 'exit', container: name, exit });
   if (
-    task.phase === 'up' &&
-    !exit.isFinal &&
-    (omitRejectingSidecar(context, task, name, exit) ||
-      shouldRestart(definition, exit.exitCode, container.startedAtMs, context.nowMs))
+    isLeftOut ||
+    (canRestart && shouldRestart(definition, exit.exitCode, container.startedAtMs, context.nowMs))
   ) {
+    if (isFailure) task.attemptAtMs = context.nowMs;
+    delete task.wasFoundStopped;
     Object.assign(container, { status: 'starting', healthStatus: 'UNKNOWN', healthOutput: null });
     return context.request({ type: 'start-container', task: task.spec.task, container: name });
   }
@@ -105,9 +108,11 @@ export function handleContainerExit(
       container: name,
       exitCode,
       othersTookMs: 0,
-      ...(onlyHere && { onlyHere }),
+      // A problem from before this command counts only if a replacement has it too.
+      ...(onlyHere && !task.wasFoundStopped && { onlyHere }),
     });
   }
+  delete task.wasFoundStopped;
   advanceTask(context, task);
 }
 

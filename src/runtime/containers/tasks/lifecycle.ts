@@ -14,7 +14,12 @@ import type {
   ContainerTask,
   TaskContainer,
 } from '../state.ts';
-import { getContainerState, toTaskContainerViews } from './container-views.ts';
+import {
+  getContainerDefinition,
+  getContainerState,
+  toTaskContainerViews,
+} from './container-views.ts';
+import { isDeliberateExit, recordFailure, removeProof } from './failures.ts';
 import { countInterruptedRounds } from './interruptions.ts';
 import { listSurroundingsAssumptions } from './surroundings.ts';
 
@@ -36,6 +41,7 @@ export function startContainerTask(
     containers: Object.fromEntries(
       spec.containers.map(({ name }) => [name, createWaitingContainer()]),
     ),
+    attemptAtMs: context.nowMs,
     isRunning: false,
     because: null,
     ...(interruptedRounds > 0 && { interruptedRounds }),
@@ -55,6 +61,7 @@ export function resumeTasks(context: ContainerStepContext): void {
     const id = task.spec.task;
     delete task.look;
     delete task.interruptedRounds;
+    resumeReadings(task);
     if (task.phase === 'ending') {
       context.request({ type: 'end', task: id });
     } else if (task.phase === 'preparing' || isStarting(task)) {
@@ -64,6 +71,17 @@ export function resumeTasks(context: ContainerStepContext): void {
       context.request({ type: 'prepare', task: id, isRetry: true });
     }
   }
+}
+
+/** Nobody has measured the task since the last command, and a healthy container has passed its check. */
+function resumeReadings(task: ContainerTask): void {
+  if (task.cpuWait?.isBusy) task.cpuWait = { ...task.cpuWait, isBusy: false };
+  for (const [name, { healthStatus, startedAtMs: atMs }] of Object.entries(task.containers))
+    if (healthStatus === 'HEALTHY' && atMs !== null && !task.probes?.[name]?.hasPassed)
+      task.probes = {
+        ...task.probes,
+        [name]: { sinceMs: atMs, hasPassed: true, passedAtMs: atMs },
+      };
 }
 
 function isStarting({ containers }: ContainerTask): boolean {
@@ -140,7 +158,8 @@ export function failTaskStart(
 ): void {
   if (task.phase === 'ending') return;
   getContainerState(task, failure.container).reason = failure.reason;
-  const { reason, portTaken, onlyHere } = failure;
+  const { container, reason, portTaken, onlyHere } = failure;
+  recordFailure(context, task, { kind: 'start', container, reason });
   beginTaskShutdown(context, task, {
     kind: 'failed-to-start',
     reason,
@@ -167,7 +186,13 @@ export function completeTaskShutdown(
   task: ContainerTask,
   stopped: { readonly [container: string]: ContainerExit },
 ): void {
-  for (const [name, exit] of Object.entries(stopped)) recordExit(task, name, exit);
+  for (const [name, exit] of Object.entries(stopped)) {
+    recordExit(task, name, exit);
+    // `stop` ends a task without looking at it first.
+    const hasCrashed = exit.hadExited && !isDeliberateExit(exit);
+    if (hasCrashed && getContainerDefinition(task, name).essential)
+      removeProof(context.state, task);
+  }
   for (const container of Object.values(task.containers)) container.status = 'stopped';
   const id = task.spec.task;
   delete context.state.tasks[id];

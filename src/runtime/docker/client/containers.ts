@@ -30,6 +30,8 @@ export interface InspectedContainer {
   readonly isRunning: boolean;
   readonly exitCode: number;
   readonly outOfMemory: boolean;
+  /** For how long it ran. Omitted unless it has exited. */
+  readonly ranMs?: number;
   /** Omitted if the container has no health check or no result yet. */
   readonly health?: ContainerHealth;
   /** Volume names by mount path. */
@@ -79,6 +81,7 @@ export async function inspectContainer(
     const info = await docker.getContainer(name).inspect();
     const { Id, Image, Config, State, Mounts, NetworkSettings } = info;
     const networks = Object.entries({ ...NetworkSettings.Networks }); // null before the first start
+    const ranMs = Date.parse(State.FinishedAt) - Date.parse(State.StartedAt);
     return {
       id: Id,
       image: Image,
@@ -87,6 +90,7 @@ export async function inspectContainer(
       isRunning: State.Running,
       exitCode: State.ExitCode,
       outOfMemory: State.OOMKilled,
+      ...(!State.Running && ranMs >= 0 && { ranMs }),
       ...parseHealth(State.Health),
       volumes: Object.fromEntries(Mounts.map(({ Destination, Name = '' }) => [Destination, Name])),
       ports: { ...NetworkSettings.Ports }, // null on Docker Desktop
@@ -122,8 +126,9 @@ export async function stopContainer(
   name: string,
   seconds: number,
   closing: AbortSignal,
-): Promise<void> {
-  await runIdempotent(() => docker.getContainer(name).stop({ t: seconds }), closing);
+): Promise<{ readonly hadExited: boolean }> {
+  const status = await runIdempotent(() => docker.getContainer(name).stop({ t: seconds }), closing);
+  return { hadExited: status === NOT_MODIFIED };
 }
 
 /** Sends a signal. Without one, sends SIGKILL and waits for the exit. Ignores a missing or stopped container. */
@@ -166,7 +171,8 @@ export async function removeContainers(
 
 const REMOVAL_POLL_DELAYS_MS = [50, 100, 200, 400, 800, 1_600, 3_200];
 const REMOVAL_IN_PROGRESS = 409;
-const IGNORED_STATUSES = [304, 404, REMOVAL_IN_PROGRESS];
+const NOT_MODIFIED = 304;
+const IGNORED_STATUSES = [NOT_MODIFIED, 404, REMOVAL_IN_PROGRESS];
 
 /** Returns these statuses without throwing: 304 (no change), 404 (missing), 409 (being removed). */
 function runIdempotent(

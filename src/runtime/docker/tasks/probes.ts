@@ -32,8 +32,9 @@ export function createContainerProbes(context: DockerContext): ContainerProbes {
       const name = toContainerName(home, task.spec.task, container);
       try {
         const result = await runInContainer(daemon, name, command, { signal });
-        return timeout.aborted ? undefined : result;
+        return timeout.aborted ? 'timed-out' : result;
       } catch (error) {
+        if (timeout.aborted) return 'timed-out';
         // The daemon's own check decides if the probe is refused, as it is in a stopped container.
         if (signal.aborted || parseDaemonError(error).status !== undefined) return undefined;
         throw error;

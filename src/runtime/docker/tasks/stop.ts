@@ -47,7 +47,8 @@ async function inspectExit(
   const inspected = await inspectContainer(daemon, name);
   if (inspected === undefined) return { exitCode, outOfMemory: false, logTail: [] };
   const logTail = await readExitLog((lines) => readLogTail(daemon, name, lines), task);
-  return { exitCode: inspected.exitCode, outOfMemory: inspected.outOfMemory, logTail };
+  const { outOfMemory, ranMs } = inspected;
+  return { exitCode: inspected.exitCode, outOfMemory, logTail, ...(ranMs && { ranMs }) };
 }
 
 /**
@@ -186,13 +187,13 @@ async function stopIfRunning(
   const logTail = isFailing
     ? await readExitLog((lines) => readLogTail(context.daemon, dockerName, lines), task)
     : [];
-  await stopContainer(context.daemon, dockerName, seconds, closing);
+  const { hadExited } = await stopContainer(context.daemon, dockerName, seconds, closing);
   const end = await inspectExit(context.daemon, dockerName, task);
   const exit = logTail.length > 0 ? { ...end, logTail } : end;
   const onlyHere = isReady
     ? undefined
     : (findDiskShortage(task, name, exit) ?? findLocalCause(name, exit, task));
-  return { ...exit, ...(onlyHere && { onlyHere }) };
+  return { ...exit, ...(hadExited && { hadExited }), ...(onlyHere && { onlyHere }) };
 }
 
 export async function removeTaskContainers(

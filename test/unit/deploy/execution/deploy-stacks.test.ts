@@ -199,7 +199,9 @@ for (const row of follows) {
     const follow = async () => {
       followed = true;
     };
-    await deployNamed(session, ['web'], { run: async () => created, follow }, { follow: true });
+    const createWaiter = async () => ({ isCutOff: () => true, listBlocks: () => [] }) as never;
+    const runner = { run: async () => created, follow, createWaiter };
+    await deployNamed(session, ['web'], runner, { follow: true });
     assert.equal(followed, row.follows);
   });
 }

@@ -12,7 +12,6 @@ import {
   observeDeployments,
   selectRepresentativeTasks,
 } from '../../../../src/deploy/outcomes/observed-images.ts';
-import { keepsFailing } from '../../../../src/deploy/outcomes/watched-services.ts';
 
 /** A task's start and stop times in seconds. A task without a stop time is running. */
 type Lifetime = readonly [from: number, to?: number, why?: 'replaced'];
@@ -124,13 +123,11 @@ test('the time that a task lost to this machine is no part of its run time', () 
       const containers = [{ name: 'app', exitCode: 1, reason: null, logTail: [] }];
       const task = taskOf([0, (afterMs + lostMs) / 1000]);
       const tasks = [{ ...task, deployment: 'd', createdAtMs: 0, lostMs, containers }];
-      const deployments = [{ id: 'd', rolloutState: 'COMPLETED' }];
-      const view = { tasks, deployments, atMs: afterMs + lostMs };
       const run = { containers: [container], tasks, findEssentialExit: () => 'app' };
       const { exits } = inferImages([run as never])['app:1'] ?? {};
-      return [exits?.afterMs, keepsFailing(view as never, -1 as EpochMs)];
+      return exits?.afterMs;
     };
-    assert.deepEqual(observe(28_000), [28_000, true]);
-    assert.deepEqual(observe(55_000), [55_000, false]);
+    assert.equal(observe(28_000), 28_000);
+    assert.equal(observe(55_000), 55_000);
   }
 });

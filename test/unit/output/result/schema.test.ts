@@ -83,7 +83,8 @@ function interfacesOf(
       members
         .filter(({ questionToken }) => (questionToken !== undefined) === optional)
         .map(({ name }) => name.getText(source));
-    const base = bases?.get(node.heritageClauses?.[0]?.types[0]?.getText(source) ?? '');
+    const baseName = node.heritageClauses?.[0]?.types[0]?.getText(source) ?? '';
+    const base = bases?.get(baseName) ?? found.get(baseName);
     found.set(node.name.text, {
       required: sorted([...new Set([...names(false), ...(base?.required ?? [])])]),
       optional: sorted([...new Set([...names(true), ...(base?.optional ?? [])])]),

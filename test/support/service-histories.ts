@@ -1,0 +1,187 @@
+// Generates the histories of one service, and says what each of their deployments must answer.
+// The model knows only what the containers do. It shares no code with the judgment.
+
+import assert from 'node:assert/strict';
+import type { ResultDocument } from '../../src/output/result/index.ts';
+import { createChooser } from './generated-project.ts';
+import type { Run } from './virtual-engine.ts';
+
+/** What the container at a position does, and whether the version works. */
+export const PROGRAMS = {
+  sound: { works: true, run: (): Run => ({}) },
+  slow: { works: true, run: (): Run => ({ healthyAfter: 7 }) },
+  once: { works: true, run: (at: number): Run => (at === 0 ? { exitsAfter: 12 } : {}) },
+  worker: { works: true, run: (): Run => ({ exitsAfter: 50, exitCode: 0 }) },
+  early: { works: false, run: (): Run => ({ exitsAfter: 0.5 }) },
+  late: { works: false, run: (): Run => ({ exitsAfter: 8 }) },
+  later: { works: false, run: (): Run => ({ exitsAfter: 25 }) },
+  clean: { works: false, run: (): Run => ({ exitsAfter: 14, exitCode: 0 }) },
+  lacking: { works: false, run: (): Run => ({ exitsAfter: 14, isExcused: true }) },
+  /** These two work if nothing checks them. */
+  relapsing: { works: 'unchecked', run: (): Run => ({ breaksAfter: 10 }) },
+  locked: {
+    works: 'unchecked',
+    run: (at: number): Run =>
+      at === 0 ? { exitsAfter: 12 } : { healthyAfter: Number.POSITIVE_INFINITY },
+  },
+} as const;
+
+export type Program = keyof typeof PROGRAMS;
+
+export interface Service {
+  readonly check: 'none' | 'container' | 'target' | 'app-runner';
+  readonly hasSidecar: boolean;
+  readonly count: number;
+}
+
+export interface Step {
+  /** What happens before the deployment. */
+  readonly before: 'nothing' | 'wait' | 'stop' | 'kill' | 'break' | 'kill, stop';
+  /** An edit changes the image under its name. An update changes the task definition. */
+  readonly change: 'nothing' | 'output' | 'edit' | 'update';
+  readonly program: Program;
+  readonly watch: 'default' | 'skipped' | 'long';
+  readonly signal?: { readonly name: 'SIGINT' | 'SIGKILL'; readonly afterSeconds: number };
+}
+
+export function generateHistory(seed: number): { service: Service; steps: readonly Step[] } {
+  const { one } = createChooser(seed);
+  const check = (['none', 'container', 'target', 'app-runner'] as const)[seed % 4] ?? 'none';
+  const isEcs = check !== 'app-runner';
+  const service = {
+    check,
+    hasSidecar: isEcs && one([true, false, false]),
+    count: isEcs ? one([1, 1, 1, 2, 2, 3, 0]) : 1,
+  };
+  // A deployment of App Runner takes longer than a worker runs.
+  const programs = Object.keys(PROGRAMS).filter((name) => isEcs || name !== 'worker');
+  const steps = Array.from({ length: one([3, 4, 5]) }, (): Step => {
+    const name = one([undefined, undefined, undefined, undefined, 'SIGINT', 'SIGKILL'] as const);
+    return {
+      before: one(['nothing', 'nothing', 'wait', 'stop', 'kill', 'break', 'kill, stop'] as const),
+      change: one(['nothing', 'nothing', 'output', 'edit', 'edit', 'update'] as const),
+      program: one(['sound', 'sound', 'sound', ...programs] as Program[]),
+      watch: one(['default', 'default', 'default', 'default', 'skipped', 'long'] as const),
+      ...(name && { signal: { name, afterSeconds: one([6, 10, 17]) } }),
+    };
+  });
+  return { service, steps };
+}
+
+function works(program: Program, { check }: Service): boolean {
+  const { works: when } = PROGRAMS[program];
+  return when === 'unchecked' ? check === 'none' : when;
+}
+
+export interface Answer {
+  /** Undefined if the command was killed. */
+  readonly code: number | undefined;
+  readonly result: ResultDocument | undefined;
+  readonly program: Program;
+  readonly isSignaled: boolean;
+  /** The containers of the program that run and pass their check. */
+  readonly readyCount: number;
+}
+
+/** @param steps - The history up to the deployment that has answered */
+export function assertAnswer(service: Service, steps: readonly Step[], answer: Answer): void {
+  const { code, result, program, isSignaled, readyCount } = answer;
+  const { diagnosis = [] } = result ?? {};
+  const story = JSON.stringify([service, ...steps, code, diagnosis.map(({ title }) => title)]);
+  const isSound = service.count === 0 || works(program, service);
+  if (code === 0) {
+    const isWaived = isSignaled || steps.at(-1)?.watch === 'skipped';
+    assert.ok(readyCount >= service.count, `It passes without its tasks: ${story}`);
+    assert.ok(isSound || isWaived, `It passes although it fails: ${story}`);
+    assert.ok(
+      diagnosis.every(({ severity }) => severity !== 'error'),
+      `It passes with an error: ${story}`,
+    );
+  } else assert.ok(!isSound || isSignaled, `It fails although it works: ${story}`);
+  if (program === 'lacking' && code && !isSignaled) assert.equal(code, 5, story);
+}
+
+export function toTemplate(
+  { check, hasSidecar, count }: Service,
+  image: string,
+  output: string,
+): string {
+  const Outputs = { Name: { Value: output } };
+  if (check === 'app-runner') {
+    const ImageRepository = {
+      ImageIdentifier: image,
+      ImageRepositoryType: 'ECR_PUBLIC',
+      ImageConfiguration: { Port: '80' },
+    };
+    const Properties = {
+      SourceConfiguration: { ImageRepository },
+      HealthCheckConfiguration: { Protocol: 'HTTP' },
+    };
+    return JSON.stringify({
+      Resources: { Web: { Type: 'AWS::AppRunner::Service', Properties } },
+      Outputs,
+    });
+  }
+  const app = {
+    Name: 'app',
+    Image: image,
+    PortMappings: [{ ContainerPort: 80 }],
+    ...(check === 'container' && { HealthCheck: { Command: ['CMD', 'check'], Interval: 5 } }),
+  };
+  const sidecars = hasSidecar ? [{ Name: 'agent', Image: 'agent:1', Essential: false }] : [];
+  const balancing = {
+    Balancer: {
+      Type: 'AWS::ElasticLoadBalancingV2::LoadBalancer',
+      Properties: { Subnets: ['subnet-0aa1', 'subnet-0bb2'] },
+    },
+    Targets: {
+      Type: 'AWS::ElasticLoadBalancingV2::TargetGroup',
+      Properties: {
+        VpcId: 'vpc-0aa1',
+        Port: 80,
+        Protocol: 'HTTP',
+        TargetType: 'ip',
+        HealthCheckIntervalSeconds: 10,
+      },
+    },
+    Listener: {
+      Type: 'AWS::ElasticLoadBalancingV2::Listener',
+      Properties: {
+        LoadBalancerArn: { Ref: 'Balancer' },
+        Port: 80,
+        Protocol: 'HTTP',
+        DefaultActions: [{ Type: 'forward', TargetGroupArn: { Ref: 'Targets' } }],
+      },
+    },
+  };
+  const isBalanced = check === 'target';
+  const Resources = {
+    ...(isBalanced && balancing),
+    Task: {
+      Type: 'AWS::ECS::TaskDefinition',
+      Properties: {
+        Cpu: '256',
+        Memory: '512',
+        NetworkMode: 'awsvpc',
+        RequiresCompatibilities: ['FARGATE'],
+        ContainerDefinitions: [app, ...sidecars],
+      },
+    },
+    Web: {
+      Type: 'AWS::ECS::Service',
+      DependsOn: isBalanced ? ['Listener'] : [],
+      Properties: {
+        TaskDefinition: { Ref: 'Task' },
+        LaunchType: 'FARGATE',
+        DesiredCount: count,
+        NetworkConfiguration: { AwsvpcConfiguration: { Subnets: ['subnet-0aa1'] } },
+        ...(isBalanced && {
+          LoadBalancers: [
+            { ContainerName: 'app', ContainerPort: 80, TargetGroupArn: { Ref: 'Targets' } },
+          ],
+        }),
+      },
+    },
+  };
+  return JSON.stringify({ Resources, Outputs });
+}
