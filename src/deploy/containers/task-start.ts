@@ -31,11 +31,7 @@ import { diagnoseOutage, diagnoseStableServices, toStackFinding } from '../outco
 import { findActiveService, type StackService } from '../outcomes/stack-services.ts';
 import { describeInstanceFailure, describeTaskFailure } from '../outcomes/start-failure.ts';
 import type { ServiceId, StartFailure } from '../requests/index.ts';
-import {
-  followAppRunnerDeployment,
-  followRollout,
-  type StartedDeployment,
-} from './service-version.ts';
+import { followAppRunnerDeployment, type StartedDeployment } from './service-version.ts';
 
 /** The next task of a service. */
 export interface TaskStart {
@@ -99,8 +95,8 @@ function prepareTask(
       .filter((task) => task.createdAtMs >= sinceMs && isFailedTask(task));
   return {
     begin() {
-      startOneTask(context, state, taskDefinition);
-      return followRollout(ecs, assertDefined(ecs.getCurrentRollout(arn), 'the service is active'));
+      // The scheduler never completes such a deployment, so only its task counts.
+      return { id: startOneTask(context, state, taskDefinition).id, getState: () => 'steady' };
     },
     findFailure() {
       const [first] = listFailed();

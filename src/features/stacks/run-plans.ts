@@ -100,7 +100,7 @@ async function prepareTest(
 /** Joins a run and its repetition with other builds. AWS gets only the first one's change. */
 export function joinRuns({ before, planned, done: first }: StackRun, latest: StackRun): StackRun {
   const done = latest.done.map((outcome): StackOutcome => {
-    const { result, findings, unchanged } = outcome;
+    const { result, findings, unchanged, judged, coverage } = outcome;
     const earlier = first.find((one) => one.result.stackName === result.stackName);
     if (!unchanged || !earlier?.ended) return outcome;
     // The operation has completed, and a forced deployment has replaced its crashed tasks.
@@ -108,6 +108,9 @@ export function joinRuns({ before, planned, done: first }: StackRun, latest: Sta
     return {
       ...earlier,
       ended,
+      ...(judged && { judged }),
+      ...(earlier.coverage &&
+        coverage && { coverage: { ...earlier.coverage, services: coverage.services } }),
       assumptions: outcome.assumptions,
       result: addForcedDeployments(earlier.result, result),
       findings: [

@@ -290,7 +290,15 @@ function toPosition({ lineText, ...position }: SourceSpan): Position {
 /** Adds the deployments that were forced after a stable operation. */
 export function addForcedDeployments(
   result: StackResult,
-  { verdict, failure, services, forcedDeployments }: StackResult,
+  { verdict, failure, services, appRunnerServices, forcedDeployments }: StackResult,
 ): StackResult {
-  return { ...result, verdict, failure, services, ...(forcedDeployments && { forcedDeployments }) };
+  const isJudged = appRunnerServices?.some(({ judgment }) => judgment !== undefined);
+  return {
+    ...result,
+    verdict,
+    failure,
+    services,
+    ...(isJudged && { appRunnerServices }),
+    ...(forcedDeployments && { forcedDeployments }),
+  };
 }
