@@ -94,6 +94,8 @@ function passesCheck(container: string): boolean {
   return docker('exec', container, 'sh', '-c', 'check; echo $?').includes('0');
 }
 
+const REPOSITORY = '000000000000.dkr.ecr.us-east-1.amazonaws.com/shop:latest';
+
 describe('a judgment', { concurrency: 2 }, () => {
   test('a guessed Dockerfile leaves an outage open, unless an earlier version worked with it', async (t) => {
     const cli = createDockerCli(t);
@@ -104,8 +106,7 @@ describe('a judgment', { concurrency: 2 }, () => {
       return [code, result.verdict];
     };
     const container = 'HealthCheck: { Command: [CMD, "true"], Interval: 5 }';
-    const repository = '000000000000.dkr.ecr.us-east-1.amazonaws.com/shop:latest';
-    cli.write('web.yml', buildTemplate(repository, { container }));
+    cli.write('web.yml', buildTemplate(REPOSITORY, { container }));
     assert.deepEqual(await deploy('sleep 6; exit 1'), [5, 'undetermined']);
     assert.deepEqual(await deploy('sleep 6; exit 2'), [5, 'undetermined']);
     assert.deepEqual(await deploy(KEEP_RUNNING), [0, 'stable']);
@@ -114,10 +115,10 @@ describe('a judgment', { concurrency: 2 }, () => {
 
   test('a test waits until a starting service listens', async (t) => {
     const cli = createDockerCli(t);
-    const name = await image(t, 'echo up >/tmp/index.html; sleep 12; httpd -f -p 8000 -h /tmp');
+    const name = await image(t, 'echo up >/tmp/index.html; sleep 20; httpd -f -p 8000 -h /tmp');
+    cli.write('Dockerfile', `FROM ${name}\nENV BUILT=1`);
     const container = 'PortMappings: [{ ContainerPort: 8000 }], StopTimeout: 2';
-    const template = buildTemplate(name, { container });
-    cli.write('web.yml', template.replace('Subnets:', 'AssignPublicIp: ENABLED, Subnets:'));
+    cli.write('web.yml', buildTemplate(REPOSITORY, { container }));
     cli.write('test.sh', 'curl -fsS --noproxy "*" "$OVERCAST_CFN_URL"');
     const { code, stderr } = await cli.run(
       'deploy web.yml --runtime docker --no-predict --test sh\ttest.sh --test-timeout 5s',

@@ -26,6 +26,7 @@ interface WatchOptions {
 }
 
 const PROBE_POLL_MS = 20;
+const FRESH_MS = 2_000;
 
 /** Probes the running tasks, and waits until no service is `waiting`. */
 export async function watchServices(
@@ -43,16 +44,24 @@ export async function watchServices(
     const { tasks = {} } = waiter.world.docker[toEnvironmentKey(stack.place)] ?? {};
     return failures.some(({ task }) => tasks[task.spec.task]?.phase === 'ending');
   };
-  let decided: readonly JudgedService[] | undefined;
-  await probeTasks(waiter, watches);
-  await waiter.until(() => {
+  let decided = undefined as readonly JudgedService[] | undefined;
+  const isOver = (): boolean => {
     const all = judgeAll();
     skip?.announce(all);
     if (observe?.(all) || all.some(({ end }) => end === 'cut-off')) return true;
     if (all.some(({ judgment }) => judgment === 'waiting')) decided = undefined;
     else decided ??= all;
     return decided !== undefined && waiter.isCurrent() && !decided.some(isStopping);
-  });
+  };
+  const look = async (): Promise<void> => {
+    await probeTasks(waiter, watches);
+    await waiter.until(isOver);
+  };
+  const sinceMs = waiter.world.nowMs;
+  await look();
+  // A pass must rest on what the engine says now.
+  const hasPassed = decided?.some(({ judgment }) => judgment === 'working');
+  if (hasPassed && waiter.world.nowMs - sinceMs > FRESH_MS) await look();
   const all = judgeAll();
   skip?.end(all);
   return watches.map((watch, index) => {

@@ -103,6 +103,7 @@ export function createContainerDriver(
         tracker.track(tracked, runCommandChecks(...subject));
         repeatChecks(...subject).catch(tracker.fail);
       }
+      tracker.track(tracked, engine.reportExits(tracked));
       await Promise.all(tracked.pending);
     },
     send: (check, at) => engine.targets.send(check, at, tracker.closing),

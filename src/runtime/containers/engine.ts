@@ -19,6 +19,8 @@ export interface ContainerEngine {
   startContainer(tracked: TrackedTask, container: string): Promise<void>;
   /** Emits missed exits, then `liveness-checked`. */
   checkLiveness(tracked: TrackedTask): Promise<void>;
+  /** Asks whether the containers still run, because a busy engine reports an exit late. */
+  reportExits(tracked: TrackedTask): Promise<void>;
   /** Emits `task-gone` when nothing of the task remains. */
   stopAndRemove(tracked: TrackedTask): Promise<void>;
   /** Watches a task of an earlier command, and emits what happened in the meantime. */

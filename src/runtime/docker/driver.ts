@@ -21,7 +21,7 @@ import { readCpuTimeMs } from './client/stats.ts';
 import type { DockerContext } from './context.ts';
 import { readSocketTable } from './listeners.ts';
 import { createAdmission } from './tasks/admission.ts';
-import { checkLiveness } from './tasks/events.ts';
+import { checkLiveness, reportExits } from './tasks/events.ts';
 import { followOutput } from './tasks/follow-output.ts';
 import { scheduleHealthChecks } from './tasks/podman-health.ts';
 import { createContainerProbes } from './tasks/probes.ts';
@@ -62,6 +62,7 @@ function createEngine(
     },
     startContainer: (tracked, container) => startContainer(context, backing, tracked, container),
     checkLiveness: (tracked) => checkLiveness(context, tracked),
+    reportExits: (tracked) => reportExits(context, tracked),
     stopAndRemove: (tracked) => stopAndRemoveTask(context, tracked),
     async adopt(tracked) {
       await syncContainers(tracker, tracked);

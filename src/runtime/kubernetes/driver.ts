@@ -55,6 +55,8 @@ function createEngine(
     const monitor = tracked && monitors.get(tracked);
     if (tracked && monitor) tracker.track(tracked, monitor.sync());
   });
+  const reportExits = async (tracked: TrackedTask): Promise<void> =>
+    getMonitor(tracked).sync({ pod: await readCurrentPod(context, tracked) });
   return {
     targets,
     prepare: (tracked) => prepareTask(context, backing, tracked),
@@ -62,9 +64,9 @@ function createEngine(
       await getMonitor(tracked).sync();
       await releaseContainer(context, tracked, container);
     },
+    reportExits,
     async checkLiveness(tracked) {
-      const pod = await readCurrentPod(context, tracked);
-      await getMonitor(tracked).sync({ pod });
+      await reportExits(tracked);
       if (!tracked.ending.signal.aborted)
         context.emit(tracked.env, { type: 'liveness-checked', task: tracked.task.spec.task });
     },

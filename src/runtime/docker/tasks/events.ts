@@ -15,14 +15,17 @@ import { waitForSteadyMemory } from './task-memory.ts';
 
 /** Inspects the running containers and reports missed exits. */
 export async function checkLiveness(context: DockerContext, tracked: TrackedTask): Promise<void> {
-  const { containers, spec } = tracked.task;
   await waitForCpu(tracked);
   await waitForSteadyMemory(context, tracked);
-  for (const [container, { status }] of Object.entries(containers)) {
-    if (status === 'running') await emitExit(context, tracked, container);
-  }
+  await reportExits(context, tracked);
   if (!tracked.ending.signal.aborted) {
-    context.emit(tracked.env, { type: 'liveness-checked', task: spec.task });
+    context.emit(tracked.env, { type: 'liveness-checked', task: tracked.task.spec.task });
+  }
+}
+
+export async function reportExits(context: DockerContext, tracked: TrackedTask): Promise<void> {
+  for (const [container, { status }] of Object.entries(tracked.task.containers)) {
+    if (status === 'running') await emitExit(context, tracked, container);
   }
 }
 
