@@ -55,10 +55,11 @@ export async function recordStopped(recording: Recording): Promise<void> {
     inspectVolumes(recording).map(({ Name, Labels, Mountpoint }) => ({
       Name,
       Labels: { ...Labels, ...MACHINE },
+      // Each character is one byte, so that an archive stays intact.
       files: Object.fromEntries(
         readdirSync(Mountpoint, { recursive: true, encoding: 'utf8' })
           .filter((path) => statSync(join(Mountpoint, path)).isFile())
-          .map((path) => [path, readFileSync(join(Mountpoint, path), 'utf8')]),
+          .map((path) => [path, readFileSync(join(Mountpoint, path), 'latin1')]),
       ),
     })),
   );

@@ -63,7 +63,7 @@ describe('released state with Docker', { concurrency: true }, () => {
         for (const [name, content] of Object.entries(files)) {
           const path = join(String(json['Mountpoint']), name);
           mkdirSync(dirname(path), { recursive: true });
-          writeFileSync(path, String(content));
+          writeFileSync(path, String(content), 'latin1');
         }
       }
       const [{ LocalUrl }] = readFixtureFile(fixture, 'listings.json').outputs;
