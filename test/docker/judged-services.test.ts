@@ -48,7 +48,7 @@ async function buildProgram(t: TestContext, program: Program) {
 describe('real containers pass if their version works, and only then', { concurrency: 3 }, () => {
   for (const seed of listSeeds(3))
     test(`SEED=${seed}`, async (t) => {
-      const cli = createDockerCli(t);
+      const cli = createDockerCli(t, { predict: true });
       const { service: generated, steps } = generateHistory(seed);
       const service = { ...generated, check: 'container', hasSidecar: false } as const;
       let [named, name, output, program, isKilled] = ['', '', '', 'sound' as Program, false];
@@ -98,7 +98,7 @@ const REPOSITORY = '000000000000.dkr.ecr.us-east-1.amazonaws.com/shop:latest';
 
 describe('a judgment', { concurrency: 2 }, () => {
   test('a guessed Dockerfile leaves an outage open, unless an earlier version worked with it', async (t) => {
-    const cli = createDockerCli(t);
+    const cli = createDockerCli(t, { predict: true });
     const base = await image(t, KEEP_RUNNING);
     const deploy = async (line: string) => {
       cli.write('Dockerfile', `FROM ${base}\nCMD ${JSON.stringify(['/bin/sh', '-c', line])}`);
@@ -111,6 +111,23 @@ describe('a judgment', { concurrency: 2 }, () => {
     assert.deepEqual(await deploy('sleep 6; exit 2'), [5, 'undetermined']);
     assert.deepEqual(await deploy(KEEP_RUNNING), [0, 'stable']);
     assert.deepEqual(await deploy('sleep 6; exit 3'), [1, 'failed']);
+  });
+
+  test('a paused container is replaced, and the counts of a failed edit are those of the end', async (t) => {
+    const cli = createDockerCli(t);
+    const name = await image(t, KEEP_RUNNING);
+    cli.write('web.yml', buildTemplate(name));
+    const deploy = (options = '') => cli.json(`deploy web.yml --runtime docker${options}`);
+    const list = (status: string) =>
+      docker('ps', '--quiet', '--filter', `ancestor=${name}`, '--filter', `status=${status}`);
+    await deploy();
+    docker('pause', ...list('running'));
+    assert.equal((await deploy()).code, 0);
+    assert.deepEqual([list('paused').length, list('running').length], [0, 1]);
+
+    const { code, result } = await deploy(` --image ${name}=${await image(t, 'exit 1')}`);
+    const { runningCount, workingCount, judgment } = result.stacks[0]?.services[0] ?? {};
+    assert.deepEqual([code, runningCount, workingCount, judgment], [1, 1, 1, 'failing']);
   });
 
   test('a test waits until a starting service listens', async (t) => {

@@ -45,7 +45,7 @@ export interface JudgedService {
   readonly workingCount: number;
   /** The longest wait that a ready task has left. */
   readonly wait: TaskWait | undefined;
-  /** Those of the version. If it works, only those after it was first ready. */
+  /** Those of the version. If it works, only the exits of an edit, and those after it was first ready. */
   readonly failures: readonly TaskFailure[];
   readonly end: ServiceEvidence['end'];
   /** Whether a local problem can explain a failure. */
@@ -166,7 +166,10 @@ export function createServiceWatch(
         isReady,
         workingCount: countWorkingTasks(tasks, nowMs),
         wait: judgment === 'waiting' ? wait : undefined,
-        failures: failures.filter(({ atMs }) => judgment !== 'working' || atMs >= firstReadyMs),
+        failures: failures.filter(
+          ({ kind, atMs }) =>
+            judgment !== 'working' || atMs >= firstReadyMs || (started && kind === 'exit'),
+        ),
         end,
         isExcused: failures.some(isExcused),
         record,

@@ -60,7 +60,10 @@ export function getTaskWait(
     return {
       untilMs: addMs(startedAtMs, getWatchedAgeMs(ageMs, lostMs, getBusyMs(ready, nowMs))),
       ageMs,
-      why: `AWS counts a task without health checks as healthy after ${ageMs / SECOND_MS} s`,
+      why:
+        ageMs === DEFAULTS.deploy.watchMs
+          ? `AWS counts a task without health checks as healthy after ${ageMs / SECOND_MS} s`
+          : `a task must keep running for ${ageMs / SECOND_MS} s`,
     };
   const aws = { ...onAws, untilMs: Math.min(onAws.untilMs, startedAtMs + limitMs) as EpochMs };
   if (!checkedAgeMs) return aws;

@@ -88,7 +88,9 @@ export function addServiceStates(
     if (!judgment || !tasks || !record) return old;
     // The tasks of a failed edit explain the failure.
     const { events, ...now } = toServiceResult(old.logicalId, tasks, record);
-    return { ...old, ...(result.failure === null && now), judgment, workingCount };
+    const { runningCount, pendingCount } = now;
+    const current = result.failure === null ? now : { runningCount, pendingCount };
+    return { ...old, ...current, judgment, workingCount };
   });
   const appRunnerServices = result.appRunnerServices?.map((old): AppRunnerServiceResult => {
     const { judgment, workingCount = 0, instances } = find(old.serviceArn) ?? {};

@@ -28,6 +28,7 @@ export interface InspectedContainer {
   /** IP addresses by network name. */
   readonly addresses: { readonly [network: string]: string };
   readonly isRunning: boolean;
+  readonly isPaused?: true;
   readonly exitCode: number;
   readonly outOfMemory: boolean;
   /** For how long it ran. Omitted unless it has exited. */
@@ -88,6 +89,7 @@ export async function inspectContainer(
       labels: Config.Labels,
       addresses: Object.fromEntries(networks.map(([key, { IPAddress }]) => [key, IPAddress])),
       isRunning: State.Running,
+      ...(State.Paused && { isPaused: true }),
       exitCode: State.ExitCode,
       outOfMemory: State.OOMKilled,
       ...(!State.Running && ranMs >= 0 && { ranMs }),

@@ -40,6 +40,9 @@ export async function emitExit(
   if (hasStarted === false || tracked.ending.signal.aborted) return;
   const name = toContainerName(context.home, tracked.task.spec.task, container);
   const inspected = await inspectContainer(context.daemon, name);
+  // A frozen container does no work, and no health check may show that.
+  if (inspected?.isPaused && event === undefined)
+    return context.emit(tracked.env, { type: 'halted', task: tracked.task.spec.task });
   // The event may belong to an earlier container with the same name.
   const isAnother =
     inspected !== undefined &&
