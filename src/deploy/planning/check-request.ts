@@ -64,6 +64,8 @@ export interface PlanOptions {
    * Import named resources that already exist instead of creating them (CloudFormation rule C11).
    */
   readonly importsExisting?: boolean;
+  /** Set by `--assume-existing`. */
+  readonly existsOnAws?: boolean;
   /** Worlds whose exports and outputs are visible. Defaults to the stack's own. */
   readonly worlds?: readonly World[];
 }

@@ -36,10 +36,12 @@ import { needsRecreation } from '../workspace/stored-parameters.ts';
 import { validateBlueGreenHooks } from './blue-green.ts';
 import { type CheckedStack, checkRequest, type PlanOptions } from './check-request.ts';
 import { type EarlierState, readEarlierState } from './earlier-state.ts';
+import { listLeftovers } from './leftovers.ts';
 import { createPendingOutputs, type PendingOutputs } from './pending-outputs.ts';
 import {
   type ImportChanges,
   importExisting,
+  importUnowned,
   listImportAssumptions,
   planImport,
   toImports,
@@ -108,7 +110,13 @@ export function planDeploy(
       ? importExisting(world, registry, { target, compiled: checked.compiled, changes })
       : { changeSet: changes };
   if (existing === undefined || needsRecreation(existing)) {
-    const found = withImports(computeChanges(undefined, desired, registry));
+    const changes = computeChanges(undefined, desired, registry);
+    const isAdopted = options.existsOnAws && !options.importsExisting;
+    const leftovers = isAdopted ? listLeftovers(world, registry, target, desired.model) : [];
+    const found = {
+      ...withImports(changes),
+      ...importUnowned(world, registry, leftovers, { target, changes }),
+    };
     const step = existing === undefined ? 'create' : 'create-anew';
     return { ...checked, ...found, existing, step, changes: found.changeSet.length };
   }

@@ -121,6 +121,28 @@ export function importExisting(
   return { changeSet: markImports(changes, new Map(ids)), imports: toImports(resources) };
 }
 
+/** Imports those of the resources that still exist, and that no stack has taken since. */
+export function importUnowned(
+  world: World,
+  registry: Registry,
+  resources: readonly ResourceToImport[],
+  { target, changes }: Pick<ImportInput, 'target' | 'changes'>,
+): Partial<ImportChanges> {
+  const found = resources.flatMap((resource) => {
+    const response = readFromAccount(world, registry, target, resource);
+    const facts = registry.facts(resource.type);
+    if (response.status === 'FAILED' || facts === undefined) return [];
+    const id = getPhysicalId(facts, { ...resource.identifier, ...response.model });
+    return findOwner(world, target.place, resource.type, id) ? [] : { resource, id };
+  });
+  if (found.length === 0) return {};
+  const ids = new Map(found.map(({ resource, id }) => [resource.logicalId, id]));
+  return {
+    changeSet: markImports(changes, ids),
+    imports: toImports(found.map((one) => one.resource)),
+  };
+}
+
 /** Names built with intrinsic functions are not looked up. */
 function findLiteralIdentifier(
   { LogicalResourceId: logicalId, ResourceType: type }: ResourceChange,

@@ -204,7 +204,9 @@ export function toPlanArguments(context: DeployContext, target: StackTarget) {
   const { importExistingResources: importsExisting } = context.request;
   const { onChangedValue } = context;
   const known = { invent, capabilities, rollbackDisabled, importsExisting, onChangedValue };
-  const options = { ...known, worlds: context.tx.worlds };
+  const existsOnAws =
+    context.request.assumeExisting ?? findSavedSettings(context, target)?.existing;
+  const options = { ...known, existsOnAws: Boolean(existsOnAws), worlds: context.tx.worlds };
   return [world, registry, withStored, options] as const;
 }
 

@@ -143,3 +143,34 @@ test('--assume-existing hides no other fault, and is kept until it is withdrawn'
     'failed',
   );
 });
+
+const RETAINED = `
+  Orders: { Type: AWS::Kinesis::Stream, DeletionPolicy: Retain, Properties: { Name: orders, ShardCount: 1 } }
+  Logs: { Type: AWS::Logs::LogGroup, DeletionPolicy: Retain, Properties: { LogGroupName: !Sub '/\${AWS::StackName}/app' } }
+  Jobs: { Type: AWS::SQS::Queue, DeletionPolicy: Retain, Properties: { QueueName: jobs } }
+  Key: { Type: AWS::SecretsManager::Secret, DeletionPolicy: Retain, Properties: { Name: shop/key, SecretString: x } }
+  Unnamed: { Type: AWS::SNS::Topic, DeletionPolicy: Retain }`;
+const AFTER_RETAINED = toFunction('nodejs12.x').replace(
+  'Properties',
+  'DependsOn: [Orders, Logs, Jobs, Key, Unnamed], Properties',
+);
+
+for (const attempts of [1, 2])
+  test(`--assume-existing adopts what the rollback has retained (attempts: ${attempts})`, async (t) => {
+    const run = createDeployer(t);
+    const text = CLUSTER + RETAINED + AFTER_RETAINED;
+    for (let attempt = 0; attempt < attempts; attempt += 1)
+      assert.equal((await run(text)).verdict, 'failed');
+    const { verdict, errors } = await run(text, EXISTS);
+    assert.deepEqual([verdict, errors], ['stable', []]);
+  });
+
+test('--assume-existing adopts nothing of another stack, or of a deleted one', async (t) => {
+  const other = createDeployer(t);
+  await other(CLUSTER + RETAINED + AFTER_RETAINED, { stackName: 'other' });
+  assert.equal((await other(CLUSTER + RETAINED, EXISTS)).verdict, 'failed');
+
+  const deleted = createDeployer(t);
+  assert.equal((await deleted(CLUSTER + RETAINED, { remove: true })).verdict, 'stable');
+  assert.equal((await deleted(CLUSTER + RETAINED, EXISTS)).verdict, 'failed');
+});
