@@ -4,10 +4,12 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { nextInt, seedRandom } from '../../../src/base/common/index.ts';
 import { deploy, listStacks } from '../../../src/features/index.ts';
+import { executeTest } from '../../../src/features/stacks/smoke-test/execute-test.ts';
 import {
   localizeOutputs,
   mayLeadOutside,
 } from '../../../src/features/stacks/smoke-test/local-outputs.ts';
+import { toWebUrl } from '../../../src/features/stacks/smoke-test/test-url.ts';
 import { createTempDir } from '../../support/command.ts';
 import { listSeeds } from '../../support/seeds.ts';
 
@@ -78,9 +80,50 @@ test('the name of a table is an output, and a bucket that is named after a site 
     ['AWS::DynamoDB::Table', 'shop.example.com'],
     ['AWS::S3::Bucket', 'www.example.com'],
     ['AWS::S3::Bucket', 'files.example.museum'],
+    ['AWS::S3::Bucket', 'wiki.shop.internal'],
+    ['AWS::S3::Bucket', 'shop.app.uploads'],
   ].map(([type, physicalId]) => ({ type, physicalId }));
   const outputs = Object.fromEntries(resources.map((one, index) => [index, one.physicalId]));
   const stack = { resources, outputs, place: {} };
   const world = { engine: { stacks: { stack } }, docker: {}, accounts: {} };
-  assert.deepEqual(localizeOutputs(world, stack), { 0: 'shop.orders' });
+  assert.deepEqual(localizeOutputs(world, stack), { 0: 'shop.orders', 5: 'shop.app.uploads' });
+});
+
+test('the URL of a network load balancer has the scheme that the stack shows', () => {
+  const [http, otherPort] = [{ HealthCheckProtocol: 'HTTP' }, { HealthCheckPort: '9000' }];
+  for (const [Protocol, Port, group, scheme] of [
+    ['TLS', 443, http, 'http'],
+    ['TCP', 8000, http, 'http'],
+    ['TCP', 8000, { ...http, HealthCheckPort: '8080' }, 'http'],
+    ['TCP', 8443, { HealthCheckProtocol: 'HTTPS' }, 'https'],
+    ['TCP', 80, {}, 'http'],
+    ['TLS', 443, {}, 'http'],
+    ['TCP', 443, {}, 'https'],
+    ['TLS', 443, { Protocol: 'TLS' }, 'https'],
+    ['TCP', 6379, {}, 'tcp'],
+    ['TCP', 6379, { ...http, ...otherPort }, 'tcp'],
+  ]) {
+    const DefaultActions = [{ TargetGroupArn: 'group' }];
+    const resources = [
+      { physicalId: 'listener', properties: { Protocol, Port, DefaultActions } },
+      { physicalId: 'group', properties: { Protocol: 'TCP', Port: 8080, ...group } },
+    ].map((one) => ({ ...one, status: 'CREATE_COMPLETE' }));
+    const listeners = [{ port: Port, hostPort: 20001 }];
+    const world = {
+      engine: { stacks: { stack: { resources, deletedAtMs: null } } },
+      docker: { env: { loadBalancers: [{ listeners, resources: ['balancer', 'listener'] }] } },
+    };
+    assert.equal(toWebUrl(world, 'tcp://127.0.0.1:20001'), `${scheme}://127.0.0.1:20001`);
+  }
+});
+
+test('a test can write to its output by name, and keeps its exit code', async () => {
+  const command =
+    process.platform === 'win32'
+      ? 'echo a&& echo b&& echo c&& exit 3'
+      : 'echo a >/dev/stderr && echo b >/dev/stdout && echo c >/dev/stderr && { sleep 600 & exit 3; }';
+  const inputs = { env: {}, stacks: [], withheld: [] };
+  const { signal } = new AbortController();
+  const end = await executeTest({ test: command }, inputs, signal, () => undefined);
+  assert.deepEqual([end.exitCode, end.output.toSorted()], [3, ['a', 'b', 'c']]);
 });

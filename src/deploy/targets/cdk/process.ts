@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import type { Readable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import { maskOutput, mayNameSecret, selectLongValues } from '../../../base/common/index.ts';
 import {
@@ -7,6 +8,7 @@ import {
   resolve as resolvePath,
   throwIfAborted,
 } from '../../../base/host/index.ts';
+import type { OutputPipes } from './output-pipes.ts';
 
 export interface CommandOptions {
   readonly directory: string;
@@ -16,6 +18,7 @@ export interface CommandOptions {
   readonly showsOutput?: boolean | undefined;
   /** Stops the command. With a signal, what the command leaves running is stopped too. */
   readonly signal?: AbortSignal;
+  readonly pipes?: OutputPipes | undefined;
   /** Receives each line of output, without secrets from the environment. */
   onLine?(text: string): void;
 }
@@ -52,7 +55,7 @@ export async function runShellCommand(
 
 export async function captureShellCommand(
   command: string,
-  { directory, variables, timeoutMs, showsOutput, signal, onLine }: CommandOptions,
+  { directory, variables, timeoutMs, showsOutput, signal, pipes, onLine }: CommandOptions,
 ): Promise<CommandEnd> {
   throwIfAborted();
   // In its own process group, the command can be stopped with all that it started.
@@ -62,15 +65,16 @@ export async function captureShellCommand(
     shell: true,
     detached: !IS_WINDOWS,
     windowsHide: true,
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: ['ignore', ...(pipes?.ends ?? (['pipe', 'pipe'] as const))],
   });
+  const streams = pipes?.read() ?? [child.stdout, child.stderr].filter((one) => one !== null);
   const secrets = listSecretValues(variables);
   const toLines = (text: string): readonly string[] =>
     maskOutput(stripVTControlCharacters(text), secrets)
       .split(/\r?\n/)
       .filter((line) => line.trim() !== '');
   let output = '';
-  for (const stream of [child.stdout, child.stderr]) {
+  for (const stream of streams) {
     if (onLine) forwardLines(stream, toLines, onLine);
     stream.setEncoding('utf8').on('data', (text: string) => {
       output = (output + text).slice(-KEPT_CHARACTERS);
@@ -87,7 +91,7 @@ export async function captureShellCommand(
   const kill = (): void => killTree(child);
   signal?.addEventListener('abort', kill);
   if (signal?.aborted) kill();
-  const reason = await waitForEnd(child);
+  const reason = await waitForEnd(child, streams);
   signal?.removeEventListener('abort', kill);
   if (signal) kill();
   clearTimeout(timer);
@@ -112,20 +116,24 @@ function forwardLines(
   stream.on('data', add).on('close', () => add('\n'));
 }
 
-function waitForEnd(child: ChildProcess): Promise<string | undefined> {
-  return new Promise((resolve) => {
+async function waitForEnd(
+  child: ChildProcess,
+  streams: readonly Readable[],
+): Promise<string | undefined> {
+  const closed = streams.map((stream) => new Promise((resolve) => stream.once('close', resolve)));
+  const reason = await new Promise<string | undefined>((resolve) => {
     child.once('error', ({ message }) => resolve(message));
-    child.once('exit', () => {
-      const close = () => {
-        for (const stream of [child.stdout, child.stderr]) stream?.destroy();
-      };
-      setTimeout(close, CLOSE_WAIT_MS).unref();
-    });
-    child.once('close', (status, signal) => {
+    child.once('exit', (status, signal) => {
       if (status === 0) resolve(undefined);
       else resolve(signal === null ? `exit code ${status}` : `signal ${signal}`);
     });
   });
+  const timer = setTimeout(() => {
+    for (const stream of streams) stream.destroy();
+  }, CLOSE_WAIT_MS);
+  await Promise.all(closed);
+  clearTimeout(timer);
+  return reason;
 }
 
 /** The terminal's signals do not reach another process group. Returns a function that undoes it. */

@@ -7,6 +7,7 @@ import { join } from '../../../base/host/index.ts';
 import { getRunPrefix } from '../../../base/store/index.ts';
 import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import type { SmokeTestContext } from '../../../deploy/requests/operations.ts';
+import { openOutputPipes } from '../../../deploy/targets/cdk/output-pipes.ts';
 import { captureShellCommand } from '../../../deploy/targets/cdk/process.ts';
 import type { TestResult } from '../../../output/result/index.ts';
 import { type collectTestInputs, inheritVariables } from './test-inputs.ts';
@@ -76,6 +77,7 @@ async function runTestCommand(
       directory: '.',
       variables,
       signal,
+      pipes: openOutputPipes(),
       onLine,
     });
     return {

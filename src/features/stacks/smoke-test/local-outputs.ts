@@ -1,7 +1,8 @@
 // Gives a test the outputs of stacks in containers, in a form that cannot lead it to the live site.
 
+import tlds from 'tlds' with { type: 'json' };
 import { MASK } from '../../../base/common/index.ts';
-import type { Stack } from '../../../cloudformation/engine/index.ts';
+import type { Stack, StackResource } from '../../../cloudformation/engine/index.ts';
 import { localizeAddresses } from '../../../deploy/outcomes/local-listeners.ts';
 import { maskNoEcho } from '../../../input/language/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
@@ -20,16 +21,21 @@ export function mayLeadOutside(text: string, localHosts: readonly string[] = [])
   return REMOTE_HOST.test(rest.replace(RESOURCE_NAME, '').replace(LOCAL_HOST, ' '));
 }
 
-/** Only an SDK takes these names. A bucket is often named after a site. */
+/** Only an SDK takes these names. */
 const NAMED_TYPE = /^AWS::(DynamoDB|Logs|SSM|SecretsManager|Kinesis|Events|SQS|SNS|IAM)::/;
 const SITE_NAME = /^www\.|\.(com|net|org|edu|gov|info|biz|app|dev|cloud|site|[a-z]{2})$/i;
+const DOMAINS = [...tlds, 'internal', 'local', 'localhost', 'corp', 'lan'];
 
 function isResourceName({ engine }: World, text: string): boolean {
   const named = Object.values(engine.stacks)
     .flatMap(({ resources }) => Object.values(resources))
     .filter(({ physicalId }) => physicalId === text);
   const isPlain = /^[\w./-]+$/.test(text) && !SITE_NAME.test(text);
-  return isPlain && named.length > 0 && named.every(({ type }) => NAMED_TYPE.test(type));
+  // A bucket is often named after a site, whatever its top-level domain.
+  const isOnlyName = ({ type }: StackResource): boolean =>
+    NAMED_TYPE.test(type) ||
+    (type === 'AWS::S3::Bucket' && !DOMAINS.includes(text.slice(text.lastIndexOf('.') + 1)));
+  return isPlain && named.length > 0 && named.every(isOnlyName);
 }
 
 export function findEmulatorUrl({ emulators = {} }: World, { place }: Stack): string | undefined {

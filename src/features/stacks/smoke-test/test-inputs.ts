@@ -11,6 +11,7 @@ import { hideCredentials } from '../../../deploy/targets/cdk/credentials.ts';
 import { NO_EMULATOR } from '../../../runtime/backing/index.ts';
 import { findInboxUrl } from '../../../runtime/world/index.ts';
 import { findEmulatorUrl, localizeOutputs } from './local-outputs.ts';
+import { toWebUrl } from './test-url.ts';
 
 /** If several stacks have the same key, the last one has the short name. */
 export function collectTestInputs(
@@ -45,7 +46,7 @@ export function collectTestInputs(
     withheld: [...named.keys()].filter((key) => named.get(key) === undefined),
     env: {
       ...Object.fromEntries(outputs.map(([key, value]) => [`OUTPUT_${key}`, value])),
-      ...(url && { OVERCAST_CFN_URL: url }),
+      ...(url && { OVERCAST_CFN_URL: toWebUrl(world, url) }),
       ...databases,
       ...(mailUrl && { OVERCAST_CFN_MAIL_URL: mailUrl }),
       ...listSignInVariables(deployed),
