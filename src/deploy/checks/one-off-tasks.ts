@@ -52,7 +52,7 @@ export function addJobFindings(
     return canRun
       ? [
           ...diagnoseStatedTasks(world, stack, formatCommand),
-          ...describeUnstarted(world, stack, known.local, formatCommand),
+          ...describeUnstarted(outcome, stack, known.local, formatCommand),
         ]
       : diagnoseStatedTasks(world, stack);
   });
@@ -79,7 +79,7 @@ export function listUsedDefinitions(world: World, stack: Stack): readonly unknow
 
 /** A schedule stands for its task definition, because it has the network and the overrides. */
 function describeUnstarted(
-  world: World,
+  { world, plan }: StackOutcome,
   stack: Stack,
   local: LocalSettings | undefined,
   formatCommand: (logicalId: string) => string,
@@ -96,7 +96,14 @@ function describeUnstarted(
         ? !used.includes(one.physicalId)
         : listStatedRuns(one).some(({ caller }) => caller !== 'custom-resource'),
     )
-    .map(({ logicalId }) => logicalId);
+    .map(({ logicalId }) => logicalId)
+    // A task whose image was not built has a note of its own.
+    .filter(
+      (id) =>
+        !plan?.target.annotations?.some(
+          (one) => one.code === 'TASK-NOT-RUN' && one.logicalId === id,
+        ),
+    );
   const [first] = ids;
   if (first === undefined) return [];
   const [commands, others] = [

@@ -28,6 +28,17 @@ export function describeFailedBuild(failed: FailedBuild): readonly Finding[] {
   return assignToTarget([finding], build.owner);
 }
 
+/** Describes the failed build of an image that no service needs. */
+export function describeSkippedBuild(failed: FailedBuild): readonly Finding[] {
+  const fault = failed.fault === 'project' ? 'unknown' : failed.fault;
+  return describeFailedBuild({ ...failed, fault }).map((one) => ({
+    ...one,
+    code: 'TASK-NOT-RUN',
+    severity: 'note',
+    title: `${one.title}, so ${failed.build.logicalId} was not checked and cannot run here`,
+  }));
+}
+
 function formatTitle({ build, failure, fault, file, isCopy }: FailedBuild): string {
   const { name, dockerFile } = build;
   const path = file !== undefined && !isCopy ? file : undefined;

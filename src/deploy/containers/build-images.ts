@@ -10,7 +10,7 @@ import type { StackReport } from '../documents/result-document.ts';
 import { type DeployContext, resolveSettings } from '../planning/plan-stacks.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { attributeFailure, type FailedBuild } from './build-failures.ts';
-import { describeFailedBuild } from './build-findings.ts';
+import { describeFailedBuild, describeSkippedBuild } from './build-findings.ts';
 import type { PlannedBuild } from './container-plan.ts';
 import type { ContainerRunner } from './stack-waiter.ts';
 
@@ -29,15 +29,15 @@ export async function buildImages(
   runner: ContainerRunner,
 ): Promise<{ readonly targets: readonly StackTarget[] } | UnbuiltImages> {
   if (builds.length === 0) return { targets: targets.map((one) => recordBuilds(one, [])) };
-  const { built, failed } = await runBuilds(context, kind, targets, builds, runner);
+  const { built, failed, skipped } = await runBuilds(context, kind, targets, builds, runner);
   if (runner.interrupted)
     return { reports: targets.map(({ stackName }) => reportInterrupted(stackName)) };
   const [first] = failed;
   if (first === undefined)
     return {
-      targets: targets.map((item) =>
-        addBuiltImages(context, recordBuilds(item, built), selectBuilt(built, item.stackName)),
-      ),
+      targets: targets
+        .map((item) => addSkippedBuilds(recordBuilds(item, built), skipped))
+        .map((item) => addBuiltImages(context, item, selectBuilt(built, item.stackName))),
     };
   const reports = [...new Set(failed.map(({ build }) => build.owner.stackName))].map((name) =>
     reportUnbuilt(
@@ -47,6 +47,12 @@ export async function buildImages(
   );
   const localProblem = `image ${first.build.name} cannot be built on this machine: ${first.failure.message}`;
   return failed.every(isLocal) ? { reports, localProblem } : { reports };
+}
+
+function addSkippedBuilds(target: StackTarget, skipped: readonly FailedBuild[]): StackTarget {
+  const own = skipped.filter(({ build }) => build.owner.stackName === target.stackName);
+  const annotations = [...(target.annotations ?? []), ...own.flatMap(describeSkippedBuild)];
+  return own.length === 0 ? target : { ...target, annotations };
 }
 
 /** A stack forgets an option that no container uses, such as one that `--image` has replaced. */
@@ -72,14 +78,21 @@ export interface BuiltImage {
   readonly image: string;
 }
 
-/** One failed build does not stop the others. After Ctrl-C, both lists are empty. */
+interface BuildResults {
+  readonly built: readonly BuiltImage[];
+  readonly failed: readonly FailedBuild[];
+  /** No service needs them, and they may succeed elsewhere. */
+  readonly skipped: readonly FailedBuild[];
+}
+
+/** One failed build does not stop the others. After Ctrl-C, all lists are empty. */
 export async function runBuilds(
   context: DeployContext,
   kind: RuntimeKind,
   targets: readonly StackTarget[],
   builds: readonly PlannedBuild[],
   runner: ContainerRunner,
-): Promise<{ readonly built: readonly BuiltImage[]; readonly failed: readonly FailedBuild[] }> {
+): Promise<BuildResults> {
   const { tx, request } = context;
   const { server } = requireBackend(tx.workspace.backends, kind);
   const registry =
@@ -101,13 +114,12 @@ export async function runBuilds(
     const result = results?.get(build.reference);
     if (result === undefined) continue;
     if ('image' in result) built.push({ build, image: result.image });
-    else if (build.isOptional)
-      request.note?.(
-        `The image ${build.name} was not built, so ${build.logicalId} cannot run it: ${result.failure.message}`,
-      );
     else failed.push(await attributeFailure({ ...build, ...result.base }, result, request.target));
   }
-  return { built, failed };
+  const skipped = failed.filter(
+    (one) => one.build.isOptional && (isLocal(one) || hasDoubtfulContext(one)),
+  );
+  return { built, failed: failed.filter((one) => !skipped.includes(one)), skipped };
 }
 
 /** Returns the images that apply to a root stack. */
@@ -123,6 +135,10 @@ export function selectBuilt(built: readonly BuiltImage[], stackName: string): Bu
 
 function isLocal({ fault }: FailedBuild): boolean {
   return fault !== 'project';
+}
+
+function hasDoubtfulContext({ build, failure }: FailedBuild): boolean {
+  return failure.cause === 'file' && build.isDiscovered === true;
 }
 
 /** Keeps the earlier builds that the deployed stack uses, because a rollback needs them. */

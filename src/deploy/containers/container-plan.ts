@@ -49,7 +49,7 @@ export interface PlannedBuild extends NamedBuild {
   readonly uses?: readonly { readonly stackName: string; readonly key: string }[];
   /** The build was found in the project, and may need steps before it that were not run. */
   readonly isDiscovered?: boolean;
-  /** Only one-off tasks run its image, so the stacks deploy without it. */
+  /** No service needs its image, so the stacks deploy without it unless the project is at fault. */
   readonly isOptional?: boolean;
 }
 
@@ -176,9 +176,11 @@ function listPlannedContainers(
     ),
   );
   const images = stacks.flatMap(({ model }) => listServiceImages(model));
-  // A service whose image is unknown may use the task definition of another stack.
-  const used = all.filter(({ image }) =>
-    images.some((one) => 'unknown' in one || one.reference === image),
+  // A service whose task definition is unknown may use one of another stack.
+  const used = all.filter(({ image, logicalId }) =>
+    images.some((one) =>
+      'unknown' in one ? (one.logicalId ?? logicalId) === logicalId : one.reference === image,
+    ),
   );
   const { ephemeral, remove, localSettings } = context.request;
   const canRun =

@@ -1,5 +1,11 @@
 import { findBuiltImage } from '../../aws/task-runtime/index.ts';
-import { isGuess } from '../../base/common/index.ts';
+import {
+  asText,
+  getAtPath,
+  isGuess,
+  isNamedResource,
+  listStackNames,
+} from '../../base/common/index.ts';
 import { join, relative } from '../../base/host/index.ts';
 import { omitEcrPlace, parseImageName, UNKNOWN } from '../../input/images/index.ts';
 import { hasPendingToken, isInventedImage } from '../../input/language/index.ts';
@@ -77,7 +83,7 @@ export async function planContainers(
     kind === 'docker' ? listContainerPlans(context, plan, targets, 'oneOff') : []
   ).map((one) => ({
     ...one,
-    builds: one.builds.map((build) => ({ ...build, isOptional: true })),
+    builds: one.builds.map((build) => ({ ...build, isOptional: !mayRunFirst(request, one) })),
   }));
   if (request.usesProject)
     for (const text of describeUnbuilt(request, [...sources, ...oneOff])) request.note?.(text);
@@ -99,6 +105,22 @@ export async function planContainers(
       native: hasCrashed(context, build) ? 'always' : native,
     })),
   };
+}
+
+/** Whether a service can need the task definition as its `preStart`. */
+function mayRunFirst(
+  { localSettings }: ResolvedDeploy,
+  { root, logicalId }: ContainerPlan,
+): boolean {
+  const { needs = [], templates } = localSettings ?? {};
+  const stackNames = listStackNames(root.stackName, root.template.file, templates);
+  const constructPath = asText(
+    getAtPath(root.template.body, ['Resources', logicalId, 'Metadata', 'aws:cdk:path']),
+  );
+  return needs.some(
+    ({ kind, resource }) =>
+      kind === 'task' && isNamedResource(resource, { stackNames, logicalId, constructPath }),
+  );
 }
 
 /** Returns the containers of the builds that have crashed under emulation since they were planned, and says so. */

@@ -76,7 +76,10 @@ function describeImages(builtCount: number, otherCount: number, others: string):
   return otherCount === 0 ? built : `${built}; otherwise, ${others}`;
 }
 
-type Image = { readonly reference: string } | { readonly unknown: string };
+type Image =
+  | { readonly reference: string }
+  /** `logicalId` is set if the resource that has the image is known. */
+  | { readonly unknown: string; readonly logicalId?: string };
 
 /** Excludes nested stacks. */
 export function listServiceImages({ resources }: StackModel): readonly Image[] {
@@ -107,7 +110,7 @@ function listContainerImages(
     const known = typeof reference === 'string' && !reference.includes('{{resolve:');
     return known
       ? { reference }
-      : { unknown: `an image of ${logicalId} is not known until deployment` };
+      : { unknown: `an image of ${logicalId} is not known until deployment`, logicalId };
   });
 }
 

@@ -106,7 +106,7 @@ function matchContainers(
       images.set(`${stack.name} ${key}`, {
         image: key,
         stack: stack.name,
-        ...describeBuild(files, candidate),
+        ...describeBuild(files, candidate, builds),
         match: match.isCertain ? 'stated' : 'guessed',
         ...(match.isInferred && { isInferred: true }),
         ...(listRivals(container, deployed, matches).some((one) => selects(key, one)) && {
@@ -154,7 +154,7 @@ export function describeDockerfileBuild(
   dockerfile: string,
 ): Omit<ProjectImage, 'image'> {
   const builds = listDescribedBuilds(files, new Set([...listDockerfiles(files), dockerfile]));
-  return describeBuild(files, findCandidate(dockerfile, { files, builds }));
+  return describeBuild(files, findCandidate(dockerfile, { files, builds }), builds);
 }
 
 /** Adds to a configured image what the files under its `valuesFrom` say about the build. */
@@ -316,9 +316,13 @@ function toChoice(
 function describeBuild(
   files: ProjectFiles,
   { dockerfile, target, builds }: Candidate,
+  others: readonly DescribedBuild[] = [],
 ): Omit<ProjectImage, 'image'> {
-  const context =
-    builds.find((build) => build.context !== undefined)?.context ?? inferContext(files, dockerfile);
+  const stated = builds.flatMap((build) => build.context ?? []);
+  const alternatives = others.flatMap(
+    (one) => (one.dockerfile === dockerfile && one.context) || [],
+  );
+  const context = inferContext(files, dockerfile, stated[0] ? [...stated, ...alternatives] : []);
   const all = Object.entries(Object.assign({}, ...builds.map(({ buildArgs }) => buildArgs)));
   const known = all.flatMap(([name, value]) => {
     const text = String(value);

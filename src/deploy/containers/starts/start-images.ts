@@ -39,7 +39,12 @@ export async function buildStartImages(
   const used = builds.filter((build) => all.some((use) => use.reference === build.reference));
   if (used.length === 0) return new Map();
   const targets = done.flatMap(({ plan }) => plan?.target ?? []);
-  const { built, failed } = await runBuilds(context, world.kind, targets, used, runner);
+  const { built, failed, skipped } = await runBuilds(context, world.kind, targets, used, runner);
+  for (const { build, failure } of [...failed, ...skipped])
+    if (!uses.some(({ reference }) => reference === build.reference))
+      context.request.note?.(
+        `The image ${build.name} was not built, so ${build.logicalId} cannot run it: ${failure.message}`,
+      );
   assignImages(done, built);
   return new Map(
     uses.toReversed().flatMap(({ start, container, reference }) => {

@@ -89,8 +89,17 @@ export function listDockerfileKeywords(dockerfile: string): readonly string[] {
   return names.map(listKeywords).find((words) => words.length > 0) ?? [];
 }
 
-/** Returns the nearest directory, from the Dockerfile's upward, with the most files that it copies. */
-export function inferContext(files: ProjectFiles, dockerfile: string): string {
+/**
+ * Returns the first context with the most files that the Dockerfile copies.
+ *
+ * @param stated - By default, the directories from the Dockerfile's upward
+ */
+export function inferContext(
+  files: ProjectFiles,
+  dockerfile: string,
+  stated: readonly string[] = [],
+): string {
+  if (new Set(stated).size === 1) return stated[0] as string;
   const sources = listCopySources(files.read(dockerfile) ?? '')
     .filter((source) => !/^\.\/?$/.test(source))
     .map((source) => source.replace(/\/?(\*.*)?$/, ''));
@@ -99,12 +108,11 @@ export function inferContext(files: ProjectFiles, dockerfile: string): string {
       const prefix = posix.join(directory, source);
       return files.paths.some((path) => path.startsWith(prefix));
     }).length;
-  let best = posix.dirname(dockerfile);
-  for (let directory = best; directory !== '.'; ) {
-    directory = posix.dirname(directory);
-    if (countFound(directory) > countFound(best)) best = directory;
-  }
-  return best;
+  const upward = [posix.dirname(dockerfile)];
+  for (const directory of upward) if (directory !== '.') upward.push(posix.dirname(directory));
+  return (stated.length > 0 ? stated : upward).reduce((best, directory) =>
+    countFound(directory) > countFound(best) ? directory : best,
+  );
 }
 
 /** Whether a Dockerfile copies something that no directory of the project has, and that `root` has. */
