@@ -40,6 +40,8 @@ export interface DockerProject {
   readonly configFile: string;
   /** The parameter values that the project's scripts and pipelines give the target. */
   readonly pipelineValues: { readonly [name: string]: unknown };
+  /** The `images` entries of the configuration. */
+  readonly listedImages: readonly { readonly image: string; readonly dockerfile: string }[];
   readHints(): SetupHints;
   /** @param searchesRepository - Whether a project without a Dockerfile takes those around it */
   addBuilds(

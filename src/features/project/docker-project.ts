@@ -64,6 +64,7 @@ export function toDockerProject(request: ProjectRequest, found: ProjectTarget): 
       findConfigFile(project.directory) ??
       join(project.directory, CONFIG_FILES[0]),
     pipelineValues: found.stack?.parameters ?? {},
+    listedImages: found.loaded.listsImages ? project.images : [],
     readHints() {
       const root = findWiderRoot(found);
       return readSetupHints(

@@ -56,8 +56,13 @@ export async function resolveRequest<Request extends ProjectRequest>(
     const note = `The project is large, so Dockerfiles were searched for only near the template. To name one, use --dockerfile <image>=<path>.`;
     return { ...found, notes: [...found.notes, note] };
   };
-  const openForDocker: ProjectInputs['openForDocker'] = async () =>
-    (await import('./docker-project.ts')).openDockerProject(request, location);
+  let opened: ReturnType<ProjectInputs['openForDocker']> | undefined;
+  const openForDocker: ProjectInputs['openForDocker'] = () => {
+    opened ??= import('./docker-project.ts').then(({ openDockerProject }) =>
+      openDockerProject(request, location),
+    );
+    return opened;
+  };
   return { ...request, project: { addImages, openForDocker } };
 }
 

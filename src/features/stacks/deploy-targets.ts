@@ -45,6 +45,7 @@ export async function deployTargets(
     : opened;
   const { tx, request, known } = context;
   const missingImages: MissingImage[] = [];
+  const sinceMs = tx.workspace.clock.now();
   const runner = createRunner(
     tx,
     { ...request, ...(request.runFunctions && { functionFiles: {} }) },
@@ -101,6 +102,7 @@ export async function deployTargets(
             result,
             test,
             missingImages,
+            sinceMs,
           },
         )
       : undefined;
@@ -188,6 +190,7 @@ async function retryWithNativeBuilds(
 ): Promise<BuiltRun | Outcome> {
   if ('result' in first || isAborted(deployment.runner)) return first;
   if (reportEmulatorCrashes(deployment.context, first.builds).length === 0) return first;
+  deployment.runner.watches.services.clear();
   const next = await buildAndRun(deployment, false);
   if ('result' in next) return next;
   return retryWithNativeBuilds(deployment, { ...next, run: joinRuns(first.run, next.run) });

@@ -9,6 +9,7 @@ import {
   toImageStack,
 } from '../../deploy/targets/given-images.ts';
 import { addImageProfiles, toDockerfilePath } from '../../deploy/targets/image-profiles.ts';
+import type { DockerProject, ProjectInputs } from '../../deploy/targets/open-app.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import {
   findProjectDirectory,
@@ -23,7 +24,7 @@ export interface SourcedTargets {
   readonly targets: readonly StackTarget[];
 }
 
-/** Adds the saved options to the request, unless one of its own selects the same container. */
+/** Adds the saved options to the request, unless one of its own or a newer `images` entry selects the same container. */
 export async function restoreBuildOptions(
   context: DeployContext,
   targets: readonly StackTarget[],
@@ -32,11 +33,21 @@ export async function restoreBuildOptions(
   const { request } = context;
   const folder = dirname(resolve(targets[0]?.template.file ?? '.'));
   const project = findRepository(folder)?.root ?? findProjectDirectory(folder);
+  const entries = await listImageEntries(request, saved);
+  const listed = entries.map(({ image, dockerfile }) => `${image}=${dockerfile}`);
+  const isOutdated = ({ key, listed: older = listed }: BuildSource): boolean => {
+    const newer = entries.filter((_, index) => !older.includes(listed[index] ?? ''));
+    return createSupersessionTest(
+      targets,
+      newer.map(({ image }) => image),
+    )(key);
+  };
   const given = (['dockerfiles', 'builds'] as const).flatMap((option) =>
     Object.entries(request[option] ?? {}).map(([key, path]) => ({
       option,
       key,
       path: relative(project, resolve(path)) || '.',
+      listed,
     })),
   );
   const newKeys = [...given.map(({ key }) => key), ...Object.keys(request.images)];
@@ -45,7 +56,8 @@ export async function restoreBuildOptions(
     .filter(({ key }, index) => saved.findIndex((one) => one.key === key) === index)
     // Stacks that were deployed separately can disagree about a name.
     .filter(({ key, path }) => saved.every((one) => one.key !== key || one.path === path))
-    .filter(({ key }) => !isSuperseded(key));
+    .filter((one) => !isSuperseded(one.key) && !isOutdated(one))
+    .map((one) => ({ ...one, listed }));
   const locate = ({ path }: BuildSource): string => relative('.', resolve(project, path)) || '.';
   const usable = kept.filter((one) =>
     statSync(toDockerfilePath(locate(one)), { throwIfNoEntry: false })?.isFile(),
@@ -80,6 +92,15 @@ export async function restoreBuildOptions(
       profiles: { ...named[index]?.profiles, ...one.profiles },
     })),
   };
+}
+
+/** Only a deployment in Docker builds them. */
+async function listImageEntries(
+  { runtime, project }: DeployContext['request'] & { readonly project?: ProjectInputs },
+  saved: readonly BuildSource[],
+): Promise<DockerProject['listedImages']> {
+  const mayBuild = runtime === 'docker' || (runtime === 'auto' && saved.length > 0);
+  return (mayBuild && (await project?.openForDocker())?.listedImages) || [];
 }
 
 /** A container can be selected by its name, or by that of its image. */

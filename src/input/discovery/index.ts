@@ -120,6 +120,7 @@ export async function loadBuildComparison() {
 }
 export { findCommandWithout, findEarlierCommand } from './deploy/stated-order.ts';
 export { findUpdatingScript, isComputedByDeployment } from './deploy-commands.ts';
+export { isCopied, listCopies } from './images/context-sources.ts';
 export { copiesFromAbove } from './images/dockerfiles.ts';
 export { type FoundImages, findTaggedBuild } from './images.ts';
 export { importsExistingResources } from './imports-existing.ts';
@@ -127,4 +128,4 @@ export { mayShareExports } from './links.ts';
 export type { ProjectFiles, ProjectImage, ProjectStack } from './model.ts';
 export { findOtherImporters } from './other-importers.ts';
 export { readSmallFile } from './read-file.ts';
-export { isMigration, readSetupHints, type SetupHints } from './setup-hints.ts';
+export { isMigration, type MigrationHint, readSetupHints, type SetupHints } from './setup-hints.ts';

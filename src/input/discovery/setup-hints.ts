@@ -7,6 +7,7 @@ import {
   getMember,
   type JsonValue,
   mayNameSecret,
+  omitUndefined,
   parseObject,
   quoteShellWord,
   toObject,
@@ -23,6 +24,8 @@ export interface MigrationHint {
   /** A shell command, or a program and its arguments. */
   readonly command: string | readonly string[];
   readonly file: string;
+  /** The package of a program that the application itself does not need. */
+  readonly tool?: string;
   /** Set if a script gives the command to this container in `aws ecs run-task`. */
   readonly container?: string;
 }
@@ -48,6 +51,9 @@ export interface SetupHints {
 
 const MIGRATION =
   /migrat|alembic|flyway|liquibase|db[: ](push|prepare|setup|upgrade|init)|init[-_:]?db|schema|createcachetable/i;
+/** A program that runs the migration itself. */
+const MIGRATION_CALL =
+  /\b(exec\w*|spawn\w*|run|system|call\w*)\(.{0,80}(migrat|alembic)|migrat\w*(\.\w+)?\(|^[^#\n]*\b(npm|npx|alembic|python3?)\b.*(migrat|upgrade)/im;
 const ERASURE =
   /reset|drop|fresh|wipe|truncate|delete|purge|clean|accept-data-loss|\bdown(grade)?\b|revert|roll-?back|undo|\b(redo|zero)\b|schema:load/i;
 /** These write or list migrations, or add rows each time. */
@@ -75,6 +81,7 @@ const TOOLS: readonly (readonly [marker: RegExp, command: string])[] = [
   [/(^|\/)knexfile\.[cm]?js$/, 'npx knex migrate:latest'],
   [/(^|\/)\.sequelizerc$/, 'npx sequelize-cli db:migrate'],
 ];
+const TOOL_NAME = /^alembic|(?<=^npx )\S+/;
 const START_FILE = /(^|\/)((docker-)?entrypoint[\w.-]*|start\.sh|[\w.-]*Dockerfile[\w.-]*)$/i;
 const DOCKERFILE = /(^|\/)[\w.-]*Dockerfile[\w.-]*$/i;
 const EXTENSION_IMAGE = /^[ \t]+image: +["']?([\w./:-]*(?:pgvector|postgis)[\w./:-]*)/gm;
@@ -98,7 +105,7 @@ export function readSetupHints(files: ProjectFiles): SetupHints {
   const tools = TOOLS.flatMap(([marker, command]) =>
     select(marker)
       .slice(0, 1)
-      .map((file) => ({ command, file })),
+      .map((file) => ({ command, file, ...omitUndefined({ tool: TOOL_NAME.exec(command)?.[0] }) })),
   );
   const packages = select(/(^|\/)package\.json$/);
   const bodies = packages.flatMap((file) => readScripts(files, file));
@@ -124,12 +131,18 @@ export function readSetupHints(files: ProjectFiles): SetupHints {
     ),
     builds: listBuildOutputs(files, packages),
     bundles: listBundles(files, select(DOCKERFILE)),
-    migratesAtStart: select(START_FILE).some((path) =>
-      (files.read(path) ?? '')
+    migratesAtStart: select(START_FILE).some((path) => {
+      const lines = (files.read(path) ?? '')
         .split('\n')
-        .filter((line) => !/^\s*(#|COPY|ADD|RUN|FROM|ENV|ARG)/.test(line))
-        .some((line) => MIGRATION.test(line)),
-    ),
+        .filter((line) => !/^\s*(#|COPY|ADD|RUN|FROM|ENV|ARG)/.test(line));
+      const programs = lines.join().match(/[\w./-]+\.([cm]?[jt]s|py|sh)\b/g) ?? [];
+      const read = (name: string): string =>
+        files.read(posix.join(posix.dirname(path), name)) ?? '';
+      return (
+        lines.some((line) => MIGRATION.test(line)) ||
+        programs.some((name) => MIGRATION_CALL.test(read(name)))
+      );
+    }),
     listExamples: (variable) =>
       mayNameSecret(variable)
         ? []

@@ -2,7 +2,7 @@
 
 import type { DockerfileInstruction } from './dockerfile.ts';
 
-/** The build arguments whose values only the pipeline knows, each with the variables that get its value. */
+/** The build arguments whose values only the pipeline or the owner knows, each with the variables that get its value. */
 export type OmittedArguments = { readonly [name: string]: readonly string[] };
 
 export interface BuildPrerequisites {
@@ -67,6 +67,28 @@ export function replaceSourceImages(
       SOURCE_IMAGE,
       (_, start: string, written: string) => start + (images.get(written) ?? written),
     );
+}
+
+/** The builder sets these by itself. */
+const PREDEFINED_ARGUMENT =
+  /^(TARGET|BUILD)(PLATFORM|OS|ARCH|VARIANT)$|^(HTTPS?|FTP|NO|ALL)_PROXY$/i;
+
+/** Lists the arguments without a default that leave a variable of the image empty. */
+export function listEmptyArguments(
+  instructions: readonly DockerfileInstruction[],
+): readonly string[] {
+  const declared = instructions.flatMap(
+    ({ text }) => /^ARG (.*)/.exec(text)?.[1]?.split(' ') ?? [],
+  );
+  return [...new Set(declared)].filter(
+    (name) =>
+      /^\w+$/.test(name) &&
+      !PREDEFINED_ARGUMENT.test(name) &&
+      !declared.some((other) => other.startsWith(`${name}=`)) &&
+      instructions.some(({ text }) =>
+        new RegExp(`^ENV .*[= ]"?\\$(${name}|\\{${name}\\})"?( |$)`).test(text),
+      ),
+  );
 }
 
 /** Omits the arguments that the Dockerfile does not declare, because they have no effect. */

@@ -54,6 +54,7 @@ export async function loadInstructionParser() {
 export {
   type BaseImage,
   type BuildPrerequisites,
+  listEmptyArguments,
   listSourceImages,
   type OmittedArguments,
   replaceSourceImages,

@@ -151,12 +151,19 @@ function lacksVariable(
   return listUnsetVariables(error).some((name) => !isSet(name) && !PROVIDED_VARIABLE.test(name));
 }
 
+const ADDRESS_VARIABLE = /(^|_)(UR[LI]|DSN|ENDPOINT|CONNECTION_STRING)$/i;
+/** A parser does not know which variable had the address. */
+const UNREADABLE_ADDRESS =
+  /\b(no|missing|invalid|unsupported)\s(\w+\s)?scheme\b|\b(invalid|malformed|empty|pars(e|ing))\b.{0,30}\b(ur[li]|dsn|connection string)\b|connection string is invalid/i;
+
 export function namesEmptyVariable(
   { emptyVariables = [] }: UnavailableDependency,
   output: readonly string[],
 ): boolean {
-  const words = quoteError(output).join(' ').split(/\W+/);
-  return emptyVariables.some((name) => words.includes(name));
+  const error = quoteError(output).join(' ');
+  const isEmptyAddress = (name: string): boolean =>
+    ADDRESS_VARIABLE.test(name) && UNREADABLE_ADDRESS.test(error);
+  return emptyVariables.some((name) => error.split(/\W+/).includes(name) || isEmptyAddress(name));
 }
 
 function usesPath(path: string, lines: readonly string[], definition?: ContainerSettings) {

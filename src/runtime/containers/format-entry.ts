@@ -21,7 +21,8 @@ export function formatEntries(entries: readonly ConfigEntry[], depth = 0): reado
 }
 
 function formatValue(value: JsonValue): string {
-  if (!Array.isArray(value)) return JSON.stringify(value);
+  if (!Array.isArray(value) || value.some((item) => typeof item === 'object'))
+    return JSON.stringify(value);
   return `[${value.map((item) => toYamlKey(String(item))).join(', ')}]`;
 }
 

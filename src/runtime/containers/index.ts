@@ -68,7 +68,12 @@ export {
   FAIR_SHARE,
   findCpuShortage,
 } from './cpu-wait.ts';
-export { endsWithUnreachableHost, omitCodeFault, showsProgramFault } from './crash-evidence.ts';
+export {
+  endsWithUnreachableHost,
+  namesEmptyVariable,
+  omitCodeFault,
+  showsProgramFault,
+} from './crash-evidence.ts';
 export { type ContainerDriver, createContainerDriver } from './driver.ts';
 export type { ContainerEngine, ContainerProbes, TargetAccess } from './engine.ts';
 export { type ConfigEntry, formatEntries } from './format-entry.ts';
@@ -92,7 +97,7 @@ export {
   toContainerName,
   toPauseName,
 } from './labels.ts';
-export { findLocalCause } from './local-causes.ts';
+export { findLocalCause, UNSHOWN_CAUSE } from './local-causes.ts';
 export type { ProbeFailure } from './probes/state.ts';
 export { classifyPullError, NO_SUCH_PLATFORM, UNREACHABLE_REGISTRY } from './pull-errors.ts';
 export { sanitizeLocation } from './redirect-target.ts';

@@ -21,6 +21,9 @@ const MISSING_PROGRAM_CODES = [126, 127];
 
 const NAMES_SHOWN = 3;
 
+/** Starts the hint of a problem that only may be the cause. */
+export const UNSHOWN_CAUSE = 'The output does not show whether that is the cause.';
+
 /**
  * Names what a failing container has on AWS but not here. Returns undefined if it lacks nothing, or
  * if no dependency can explain the exit.
@@ -80,9 +83,7 @@ export function findMissingDependency(
     text: `Container ${container} depends on ${first.name}, which is not available locally: ${first.reason}${also}`,
     hint:
       suggestServer(key, standIns, logTail) ??
-      [!isShown && 'The output does not show whether that is the cause.', first.hint, entry]
-        .filter(Boolean)
-        .join(' '),
+      [!isShown && UNSHOWN_CAUSE, first.hint, entry].filter(Boolean).join(' '),
     isDoubt: true,
     ...([first, ...rest].some((one) => one.explainsAnyCheck) && { explainsAnyCheck: true }),
   };

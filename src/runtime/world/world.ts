@@ -365,6 +365,8 @@ export interface BuildSource {
   readonly key: string;
   /** Relative to the project. */
   readonly path: string;
+  /** The `images` entries that are older than the option, as `<image>=<Dockerfile>`. */
+  readonly listed?: readonly string[];
 }
 
 export interface ImageBuilds {

@@ -4,6 +4,7 @@ import { resolve } from '../../../base/host/index.ts';
 import type { ProjectBuild, StackTarget } from '../../../deploy/targets/targets.ts';
 import { findTaggedBuild, readSmallFile } from '../../../input/discovery/index.ts';
 import {
+  listEmptyArguments,
   listSourceImages,
   loadInstructionParser,
   traceArguments,
@@ -37,9 +38,11 @@ export async function addBuildPrerequisites(
       if (!found || chain.includes(resolve(project.directory, found.dockerfile))) return [];
       return { ...complete(toProjectBuild(found, project.directory), chain), written };
     });
+    // A CDK asset states all arguments of its build.
+    const empty = 'hash' in build ? [] : listEmptyArguments(instructions);
     const omittedArguments = traceArguments(
       instructions,
-      unknownArgs.filter((name) => !(name in buildArgs)),
+      [...unknownArgs, ...empty].filter((name) => !(name in buildArgs)),
     );
     return {
       ...build,

@@ -1,4 +1,4 @@
-import { join, relative } from '../../../base/host/index.ts';
+import { join, relative, resolve } from '../../../base/host/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { getTargetSources } from '../../../deploy/targets/expand-target.ts';
 import { addGivenImages } from '../../../deploy/targets/given-images.ts';
@@ -121,7 +121,9 @@ export async function attachImages(
   request: Pick<CheckRequest, 'runtime' | 'base' | 'dockerfiles'>,
 ): Promise<readonly StackTarget[]> {
   const isBuilt = request.runtime === 'docker';
-  const given = isBuilt ? listGivenImages(loaded, request.dockerfiles) : [];
+  const given = (isBuilt ? listGivenImages(loaded, request.dockerfiles) : []).map((one) =>
+    applyEntry(one, loaded),
+  );
   const matched = await applyImages(stacks, images, loaded.project.directory, given);
   if (!isBuilt && request.base === undefined) return matched;
   const applied = await Promise.all(matched.map((stack) => addBuildPrerequisites(stack, loaded)));
@@ -135,6 +137,17 @@ export async function attachImages(
       ...(unclearImages.length > 0 && { unclearImages }),
     };
   });
+}
+
+/** The configuration can describe the build of a Dockerfile that an option names. */
+function applyEntry(given: ProjectImage, { project, listsImages }: LoadedProject): ProjectImage {
+  const same = (listsImages ? project.images : []).filter(
+    ({ dockerfile }) => resolve(dockerfile) === resolve(given.dockerfile),
+  );
+  const entry = same.length === 1 ? same[0] : same.find(({ image }) => image === given.image);
+  if (entry === undefined) return given;
+  const { stack, match, ...build } = entry;
+  return { ...build, image: given.image };
 }
 
 /** A Dockerfile of `--dockerfile` is built as it would be if it had been found. */

@@ -38,6 +38,8 @@ export interface SetupContainer {
   readonly task: Required<Pick<ContainerTask, 'spec' | 'local'>>;
   /** The variables that have a placeholder. */
   readonly standIns: readonly TaskStandIn[];
+  /** Whether a secret of the stacks has a value that its owner replaces by hand. */
+  readonly hasFiller: boolean;
   /** They can be secret, and must never be reported. */
   readonly values: ReadonlyMap<string, string>;
 }
@@ -87,6 +89,7 @@ export function listSetupContainers(
           definition,
           task,
           standIns: [...standIns, ...fillers],
+          hasFiller: fillers.length > 0,
           values: new Map(variables.map(({ name, value }) => [name, value])),
         };
       });

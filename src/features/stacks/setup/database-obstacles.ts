@@ -88,9 +88,11 @@ function findOpenAddress(
   const engine = database?.engine ?? chooseServer(kind, shown);
   const read = database ? createReferrer(database, kind) : readTestServer(createTestServer(engine));
   // The template's own names and ports suit its own database.
-  const replaced = variables.filter(
-    (one) => !database || isOpen(one) || (open[0] && ['user', 'password'].includes(one.part)),
-  );
+  const replaced = variables
+    .filter(({ part }) => part !== 'name' || database?.hasName !== false)
+    .filter(
+      (one) => !database || isOpen(one) || (open[0] && ['user', 'password'].includes(one.part)),
+    );
   const entries = replaced.map((one) =>
     toEntry(container, one, formatServerValue(one, engine, read, facts.hints.findScheme(one.name))),
   );
@@ -167,11 +169,11 @@ function listUnreadAddresses(
 }
 
 function createReferrer(
-  { name }: ProjectDatabase,
+  { name, hasName }: ProjectDatabase,
   kind: Kind,
 ): Parameters<typeof formatServerValue>[2] {
   return (part) =>
-    kind === 'cache' && part === 'user'
+    (kind === 'cache' && part === 'user') || (part === 'name' && !hasName)
       ? undefined
       : formatDatabaseReference({ resource: name, part });
 }

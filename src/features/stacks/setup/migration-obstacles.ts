@@ -1,11 +1,12 @@
 // Proposes the migration that a pipeline or a person runs on AWS.
 
 import type { LogicalId } from '../../../base/common/index.ts';
-import { maskOutput } from '../../../base/common/index.ts';
+import { maskOutput, quoteError } from '../../../base/common/index.ts';
 import { showsSymptom } from '../../../base/messages/index.ts';
 import { mayRunTask } from '../../../deploy/handlers/stated-runs.ts';
 import { isMigration } from '../../../input/discovery/index.ts';
 import type { ConfigEntry } from '../../../runtime/containers/index.ts';
+import type { World } from '../../../runtime/world/index.ts';
 import { type SetupContainer, toServiceKey } from './containers.ts';
 import { usesDatabase } from './database-obstacles.ts';
 import { nameResource, type Obstacle, type SetupFacts, selectOutput } from './obstacle.ts';
@@ -35,15 +36,20 @@ export function findMigrationObstacle(facts: SetupFacts, isHidden: boolean): Obs
   if (container === undefined || (!isShown && (!isHidden || migratesItself(facts))))
     return undefined;
   const [override] = hints.migrations.filter((one) => one.container !== undefined);
-  const [hint] = hints.migrations;
+  const absent = hints.migrations.map((one) => facts.inspectImage?.(container, one));
+  const hint = hints.migrations.find((_, index) => absent[index] === undefined);
   const proposal: Proposal | undefined =
-    proposeTask(facts, container, isShown && hint === undefined, override) ??
+    proposeTask(facts, container, isShown && absent.length === 0, override) ??
     (hint && { source: hint.file, command: hint.command });
   if (proposal === undefined && !isShown) return undefined;
   const path = ['containers', toServiceKey(container, containers), 'preStart'];
   const lack = isShown
     ? `Container ${container.definition.name} needs a table, and its local database is empty`
     : 'The local database is empty';
+  if (proposal === undefined && absent[0] !== undefined)
+    return {
+      text: `${lack}. Its image lacks ${absent[0]}, so no preStart can run the migration. Run it on this machine at the start of --test, which gets OVERCAST_CFN_DATABASE_URL`,
+    };
   if (proposal === undefined) {
     const text = `${lack}. Fill in the migration as its preStart command. For a tool that is not in the image, --test gets OVERCAST_CFN_DATABASE_URL`;
     return {
@@ -65,6 +71,21 @@ export function findMigrationObstacle(facts: SetupFacts, isHidden: boolean): Obs
   ];
   const text = `${lack}. preStart can run the migration of ${source}`;
   return { text, isGuess: true, isForeseen: !isShown, entries };
+}
+
+/** A failed `preStart` hides the application, so nothing else is proposed. */
+export function findFailedPreStart({ accounts }: World, sinceMs: number): Obstacle | undefined {
+  const failed = Object.values(accounts)
+    .flatMap(({ ecs }) => Object.values({ ...ecs.stoppedTasks, ...ecs.tasks }))
+    .filter(({ createdAtMs }) => createdAtMs >= sinceMs)
+    .flatMap(({ containers }) => containers)
+    .findLast(({ isPreStart }) => isPreStart);
+  if (failed === undefined) return undefined;
+  const { preStartLine = 'overcast-cfn.yml', logTail } = failed;
+  const error = quoteError(logTail).at(-1)?.trim().slice(0, COMMAND_LENGTH_MAX);
+  return {
+    text: `The preStart at ${preStartLine} failed${error ? ` with "${error}"` : ''}. Remove that entry, unless you can correct it`,
+  };
 }
 
 function describeCommand({ definition: { name, entryPoint, command } }: SetupContainer): string {

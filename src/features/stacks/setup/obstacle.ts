@@ -7,6 +7,7 @@ import type { SensitiveValues } from '../../../runtime/backends/sensitive-values
 import type { ConfigEntry, MissingValue } from '../../../runtime/containers/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
 import type { SetupContainer } from './containers.ts';
+import type { ImageInspector } from './image-contents.ts';
 
 /** Something that keeps the application from working here, and what removes it. */
 export interface Obstacle {
@@ -26,6 +27,7 @@ export interface SetupFacts {
   readonly containers: readonly SetupContainer[];
   readonly project: DockerProject;
   readonly hints: SetupHints;
+  readonly inspectImage?: ImageInspector;
   /** Set if the command has selected some stacks of an app. */
   readonly isPartial?: boolean;
   /** What a failed test printed. */

@@ -17,6 +17,8 @@ export interface ProjectDatabase {
   readonly engine: ServerName;
   /** The stock image. */
   readonly image: string;
+  /** Whether a reference to its `name` has a value. */
+  readonly hasName: boolean;
   /** Set if its stack is not deployed. */
   readonly file?: string;
 }
@@ -51,7 +53,7 @@ function readServer(
   type: string,
   properties: JsonObject,
   evaluate: (value: JsonValue | undefined) => JsonValue | undefined = (value) => value,
-): Pick<ProjectDatabase, 'engine' | 'image'> | undefined {
+): Pick<ProjectDatabase, 'engine' | 'image' | 'hasName'> | undefined {
   const isMember =
     type.endsWith('::DBInstance') &&
     (properties['DBClusterIdentifier'] ?? properties['SourceDBInstanceIdentifier']);
@@ -59,5 +61,7 @@ function readServer(
   const [engine, version] = ['Engine', 'EngineVersion'].map((key) =>
     evaluate(properties[key])?.toString(),
   );
-  return selectServer(type, engine, version);
+  const server = selectServer(type, engine, version);
+  const name = evaluate(properties['DBName'] ?? properties['DatabaseName']);
+  return server && { ...server, hasName: server.engine === 'postgres' || Boolean(name) };
 }

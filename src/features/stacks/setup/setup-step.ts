@@ -18,12 +18,20 @@ import { isSelectorName } from '../../../input/discovery/index.ts';
 import type { ResultDocument, SetupStep, TestResult } from '../../../output/result/index.ts';
 import { formatEntries } from '../../../runtime/containers/index.ts';
 import { getStackSettings, type World } from '../../../runtime/world/index.ts';
-import { listSetupContainers, toServiceKey } from './containers.ts';
+import { listArgumentObstacles } from './argument-obstacles.ts';
+import { listSetupContainers, type SetupContainer, toServiceKey } from './containers.ts';
 import { listDatabaseObstacles } from './database-obstacles.ts';
 import { listEdgeObstacles } from './edge-obstacles.ts';
-import { findMigrationObstacle } from './migration-obstacles.ts';
+import { createImageInspector } from './image-contents.ts';
+import { findFailedPreStart, findMigrationObstacle } from './migration-obstacles.ts';
 import type { MissingImage } from './missing-images.ts';
-import { describeServers, listMissingValues, type Obstacle, type SetupFacts } from './obstacle.ts';
+import {
+  describeServers,
+  listMissingValues,
+  type Obstacle,
+  type SetupFacts,
+  selectOutput,
+} from './obstacle.ts';
 import { type Rehearsal, rehearse } from './rehearse.ts';
 import { listServerObstacles } from './server-obstacles.ts';
 import { listAbsentServices, listValueObstacles } from './value-obstacles.ts';
@@ -34,14 +42,17 @@ export interface FailedDeployment {
   readonly result: ResultDocument;
   readonly test: TestResult | undefined;
   readonly missingImages: readonly MissingImage[];
+  /** When the command started. */
+  readonly sinceMs: number;
 }
 
 /** Returns undefined if no setting or option would help. */
 export async function proposeSetup(
   context: DeployContext,
-  { targets, project, result, test, missingImages }: FailedDeployment,
+  { targets, project, result, test, missingImages, sinceMs }: FailedDeployment,
 ): Promise<SetupStep | undefined> {
   const { tx, request, known } = context;
+  const preStart = findFailedPreStart(tx.session('docker').world, sinceMs);
   const errors = result.diagnosis.filter(({ severity }) => severity === 'error');
   const quoted = errors.flatMap(({ evidence }) =>
     evidence.filter(({ source }) => source === 'container-log'),
@@ -60,19 +71,24 @@ export async function proposeSetup(
     containers,
     project,
     hints: project.readHints(),
+    inspectImage: await createImageInspector(targets),
     logs,
     missingValues,
     testOutput: test?.output ?? [],
     isPartial: request.stacks.length > 0,
     servers: describeServers(tx.session('docker').world, known, request.images),
   };
-  const early = [
-    ...listImageObstacles(missingImages),
-    ...listOptionObstacles(context, targets, result, rehearsal, facts),
+  const images = listImageObstacles(missingImages);
+  const unavailable = missingImages.filter((_, index) => images[index]?.options === undefined);
+  const early = [...images, ...listOptionObstacles(context, targets, result, rehearsal, facts)];
+  const idle = [
+    ...listIdleServices(context, facts, unavailable),
+    ...listPipelineValues(targets, project),
   ];
-  const idle = [...listIdleServices(context, facts), ...listPipelineValues(targets, project)];
   // A fault that AWS would have too needs a correction, and no setting.
   const isLocal =
+    preStart !== undefined ||
+    containers.some((one) => one.hasFiller && selectOutput(facts, one).length > 0) ||
     early.some(({ isForeseen }) => !isForeseen) ||
     ['stable', 'undetermined'].includes(result.verdict) ||
     logs.some(({ lines }) => lines.some((line) => showsSymptom(line, 'missing-table')));
@@ -81,16 +97,20 @@ export async function proposeSetup(
     facts,
     early.length + idle.filter(({ entries }) => entries).length > 0,
   );
+  const { world: running } = tx.session('docker');
   const edges = listEdgeObstacles(
-    tx.session('docker').world,
+    running,
     project,
     result,
-    test !== undefined && test.status !== 'skipped',
+    (test?.status ?? 'skipped') !== 'skipped',
   );
-  return toSetupStep(
-    project,
-    [...early, ...idle, ...later, ...edges, ...listUnstartedServers(tx.session('docker').world)],
-    (words) => extendCommand(request, done, words),
+  const builds = listArgumentObstacles(running, targets, facts);
+  const all = [...early, ...idle, ...builds, ...later, ...edges, ...listUnstartedServers(running)];
+  // The application has not run behind a failed preStart, so only what its output shows is proposed.
+  const isShown = ({ isForeseen, entries = [] }: Obstacle): boolean =>
+    !isForeseen && entries.some((one) => !one.isOpen);
+  return toSetupStep(project, preStart ? [preStart, ...all.filter(isShown)] : all, (words) =>
+    extendCommand(request, done, words),
   );
 }
 
@@ -264,7 +284,11 @@ function listUnstartedServers({ docker }: World): readonly Obstacle[] {
 function listIdleServices(
   { request }: DeployContext,
   { world, containers }: SetupFacts,
+  unavailable: readonly MissingImage[],
 ): readonly Obstacle[] {
+  const lacksImage = ({ definition: { name, image, essential } }: SetupContainer): boolean =>
+    essential &&
+    unavailable.some(({ source }) => source.name === name && (source.image ?? image) === image);
   const served = containers.filter(
     (one) =>
       one.service &&
@@ -274,6 +298,7 @@ function listIdleServices(
   const idle = served.filter(
     ({ service }) =>
       service &&
+      !containers.some((one) => one.service === service && lacksImage(one)) &&
       asksForNoTasks(service) &&
       findActiveService(world, service)?.desiredCount === 0 &&
       !findWantedScale(world, service, request.localContainers, request.scale),

@@ -54,8 +54,8 @@ export function listOmittedArguments(
   return Object.entries(omittedArguments).map(([name, variables]) => ({
     container,
     name: `the build argument ${name}`,
-    reason: 'only the pipeline knows its value, so the build ran without it',
-    hint: `Build the image with that argument in an earlier step, and pass it with --image ${container}=<image>.`,
+    reason: 'no file has its value, so the build ran without it',
+    hint: `Give it a test value under "images" in overcast-cfn.yml, or build the image yourself and pass it with --image ${container}=<image>.`,
     emptyVariables: [name, ...variables],
   }));
 }

@@ -114,7 +114,7 @@ export function listImageAssumptions(
       : []),
     ...(omitted.length > 0
       ? [
-          `Container ${name} also works with the build arguments ${omitted.join(', ')} (only the pipeline knows them, so they were left out)`,
+          `Container ${name} also works with the build arguments ${omitted.join(', ')} (no file has their values, so they were left out)`,
         ]
       : []),
     ...(foreign && !differences?.platform

@@ -10,6 +10,7 @@ import {
   readExitLog,
   type TrackedTask,
   toContainerName,
+  UNSHOWN_CAUSE,
 } from '../../containers/index.ts';
 import { inspectContainer, removeContainer, removeContainers } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
@@ -107,13 +108,18 @@ function markFailure(
   { onlyHere, ...exit }: ContainerExit,
   line = 'overcast-cfn.yml',
 ): ContainerExit {
-  const text = `The preStart at ${line} failed. ${onlyHere?.text}`;
+  const told = onlyHere?.hint.startsWith(UNSHOWN_CAUSE)
+    ? {
+        text: `The preStart at ${line} failed with exit code ${exit.exitCode}`,
+        hint: 'Correct what its output names, or remove the entry.',
+      }
+    : { text: `The preStart at ${line} failed. ${onlyHere?.text}` };
   return {
     ...exit,
     isFinal: true,
     isPreStart: true,
     preStartLine: line,
-    ...(onlyHere && { onlyHere: { ...onlyHere, text } }),
+    ...(onlyHere && { onlyHere: { ...onlyHere, ...told } }),
   };
 }
 

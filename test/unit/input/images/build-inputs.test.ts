@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listInstructions } from '../../../../src/input/images/dockerfile.ts';
 import {
+  listEmptyArguments,
   listSourceImages,
   replaceSourceImages,
   traceArguments,
@@ -47,4 +48,19 @@ test('an omitted argument is traced to the variables that get its value', () => 
   assert.deepEqual(traceArguments(listInstructions(text), ['SHA', 'UNUSED']), {
     SHA: ['RELEASE', 'COMMIT'],
   });
+});
+
+test('an argument is empty if it has no default and is the whole value of a variable', () => {
+  const text = `ARG GLOBAL=1
+FROM node
+ARG PLAIN
+ARG BRACED SPACED
+ARG GLOBAL
+ARG SET=1
+ARG FALLBACK
+ARG UNUSED
+ARG TARGETARCH
+ENV PLAIN=$PLAIN B="\${BRACED}" G=$GLOBAL S=$SET F=\${FALLBACK:-x} T=$TARGETARCH P=$UNUSED_TOO
+ENV OLD $SPACED`;
+  assert.deepEqual(listEmptyArguments(listInstructions(text)), ['PLAIN', 'BRACED', 'SPACED']);
 });

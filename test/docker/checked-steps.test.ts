@@ -1,0 +1,163 @@
+// A first run gets as far as it can, and its printed step can work.
+
+import assert from 'node:assert/strict';
+import { appendFileSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, type TestContext, test } from 'node:test';
+import { buildTemplate, createDockerCli, image, KEEP_RUNNING } from './docker-cli.ts';
+
+const toImage = (name: string) => `000000000000.dkr.ecr.us-east-1.amazonaws.com/${name}:1`;
+const toTask = (name: string) => `  ${name}:
+    Type: AWS::ECS::TaskDefinition
+    Properties:
+      ExecutionRoleArn: arn:aws:iam::000000000000:role/execution
+      ContainerDefinitions: [{ Name: ${name.toLowerCase()}, Memory: 64, Image: '${toImage(name.toLowerCase())}' }]
+`;
+
+async function openProject(t: TestContext) {
+  const cli = createDockerCli(t);
+  const base = await image(t, KEEP_RUNNING);
+  return {
+    cli,
+    writeDockerfile: (path: string, ...lines: string[]) =>
+      cli.write(path, [`FROM ${base}`, ...lines].join('\n')),
+    async deploy(options = '') {
+      const command = `deploy web.yml --runtime docker --invent --no-predict ${options}`;
+      const { code, result } = await cli.json(command.trim());
+      const { block = '', options: added = [], obstacles = [] } = result.setup ?? {};
+      const texts = obstacles.map(({ text }) => text).join('\n');
+      return {
+        code,
+        result,
+        block,
+        added,
+        texts,
+        story: JSON.stringify([result.diagnosis, texts]),
+      };
+    },
+  };
+}
+
+describe('the first run', { concurrency: 3 }, () => {
+  test('an image that no service needs stops it only if the project is at fault', async (t) => {
+    const { cli, writeDockerfile, deploy } = await openProject(t);
+    const resources = `${toTask('Report')}  Images: { Type: AWS::ECR::Repository }`;
+    const template = buildTemplate('OWN', { resources });
+    cli.write('web.yml', template.replace("'OWN'", '!GetAtt Images.RepositoryUri'));
+    cli.write('build.sh', `docker build -f report/Dockerfile -t ${toImage('report')} report`);
+    for (const name of ['report', 'shared']) mkdirSync(join(cli.folder, name));
+    writeDockerfile('Dockerfile', 'ENV OWN=1');
+    writeDockerfile('report/Dockerfile', 'COPY shared/totals /');
+    cli.write('shared/totals', '');
+    const listUnchecked = async () => {
+      const { code, result, story } = await deploy('--dockerfile app=Dockerfile');
+      assert.equal(code, 0, story);
+      return result.diagnosis.flatMap((one) =>
+        /was not checked/.test(one.title) ? one.logicalId : [],
+      );
+    };
+    assert.deepEqual(await listUnchecked(), ['Report']);
+    cli.write(
+      'compose.yml',
+      'services: { report: { build: { context: ., dockerfile: report/Dockerfile } } }',
+    );
+    assert.deepEqual(await listUnchecked(), []);
+
+    writeDockerfile('report/Dockerfile', 'COPYY a b');
+    assert.equal((await deploy()).code, 1);
+    writeDockerfile('report/Dockerfile', 'COPY dist/absent /');
+    assert.equal((await deploy()).code, 0);
+    cli.write('overcast-cfn.yml', 'containers: { app: { preStart: { task: Report } } }');
+    assert.equal((await deploy()).result.stacks[0]?.failure?.code, 'ImageNotBuilt');
+  });
+
+  test('a step scales no service without an image', async (t) => {
+    const { cli, writeDockerfile, deploy } = await openProject(t);
+    const resources = `${toTask('Agent')}  Helper:
+    Type: AWS::ECS::Service
+    Properties: { Cluster: !Ref Cluster, TaskDefinition: !Ref Agent, DesiredCount: 0 }`;
+    const container = 'PortMappings: [{ ContainerPort: 80 }]';
+    cli.write('web.yml', buildTemplate(toImage('shop'), { desiredCount: 0, container, resources }));
+    writeDockerfile('Dockerfile', 'ENV OWN=1');
+    const { added } = await deploy('--dockerfile app=Dockerfile --test false');
+    assert.deepEqual(added, ['--scale', 'Web=1']);
+  });
+
+  test('a preStart is proposed only if the image has its files, and is withdrawn if it fails', async (t) => {
+    const { cli, writeDockerfile, deploy } = await openProject(t);
+    const line = `echo 'ERROR: relation "orders" does not exist'; exit 1`;
+    cli.write('web.yml', buildTemplate(toImage('shop')));
+    cli.write('alembic.ini', '');
+    cli.write('.dockerignore', 'alembic.ini\n.overcast-cfn');
+    writeDockerfile('Dockerfile', 'COPY . /app', `CMD ${JSON.stringify(['sh', '-c', line])}`);
+    const excluded = await deploy('--dockerfile app=Dockerfile');
+    assert.deepEqual(
+      [excluded.block, /lacks alembic\.ini.*--test/.test(excluded.texts)],
+      ['', true],
+    );
+
+    cli.write('.dockerignore', '.overcast-cfn');
+    cli.write('requirements.txt', 'flask');
+    assert.match((await deploy()).texts, /lacks alembic,/);
+
+    cli.write('requirements.txt', 'alembic');
+    const { block, story } = await deploy();
+    assert.match(block, /alembic upgrade head/, story);
+    appendFileSync(join(cli.folder, 'overcast-cfn.yml'), block);
+    const failed = await deploy();
+    assert.equal(failed.block, '');
+    assert.match(
+      failed.texts,
+      /^The preStart at overcast-cfn\.yml:\d failed with ".*not found"\. Remove/,
+    );
+  });
+
+  test('an empty build argument gets a step, and only an error about it is excused', async (t) => {
+    const { cli, writeDockerfile, deploy } = await openProject(t);
+    const write = (error: string) => {
+      const line = `test -n "$STORE_URL" || { echo 'Error: ${error}'; exit 1; }; ${KEEP_RUNNING}`;
+      const command = `CMD ${JSON.stringify(['sh', '-c', line])}`;
+      writeDockerfile('Dockerfile', 'ARG STORE_URL', 'ENV STORE_URL=$STORE_URL', command);
+    };
+    cli.write('web.yml', buildTemplate(toImage('shop')));
+    write('division by zero');
+    assert.equal((await deploy('--dockerfile app=Dockerfile')).code, 3);
+    write('Invalid URL');
+    const { code, block, story } = await deploy('--dockerfile app=Dockerfile');
+    assert.equal(code, 5, story);
+    cli.write(
+      'overcast-cfn.yml',
+      block.replaceAll('# ', '').replace('<test value>', 'file:///tmp'),
+    );
+    const filled = await deploy('--dockerfile app=Dockerfile');
+    assert.equal(filled.code, 0, filled.story);
+  });
+
+  test('of a remembered option and an entry, the newer one builds the image', async (t) => {
+    const { cli, writeDockerfile, deploy } = await openProject(t);
+    for (const name of ['option', 'entry'])
+      writeDockerfile(name, `CMD ${JSON.stringify(['sh', '-c', `echo ${name}; ${KEEP_RUNNING}`])}`);
+    cli.write('web.yml', buildTemplate(toImage('shop')));
+    const run = async (options = '') => {
+      const { code, story } = await deploy(options);
+      assert.equal(code, 0, story);
+      return /echo (option|entry)/.exec(JSON.stringify(await cli.containers()))?.[1];
+    };
+    assert.equal(await run('--dockerfile app=option'), 'option');
+    cli.write('overcast-cfn.yml', 'images: [{ image: app, dockerfile: entry }]');
+    assert.equal(await run(), 'entry');
+    assert.equal(await run('--dockerfile app=option'), 'option');
+    assert.equal(await run(), 'option');
+  });
+
+  test('a filler in a secret of the stack gets a step', async (t) => {
+    const { cli, deploy } = await openProject(t);
+    const name = await image(t, "echo 'ValueError: cannot parse the address'; exit 1");
+    const container = 'Secrets: [{ Name: DATABASE_URL, ValueFrom: !Ref Address }]';
+    const resources =
+      '  Address: { Type: AWS::SecretsManager::Secret, Properties: { SecretString: REPLACE_ME } }';
+    cli.write('web.yml', buildTemplate(name, { container, resources }));
+    const { block, story } = await deploy();
+    assert.match(block, /servers: \[postgres\].*DATABASE_URL/s, story);
+  });
+});
