@@ -97,7 +97,7 @@ export {
   toContainerName,
   toPauseName,
 } from './labels.ts';
-export { findLocalCause, UNSHOWN_CAUSE } from './local-causes.ts';
+export { findLocalCause } from './local-causes.ts';
 export type { ProbeFailure } from './probes/state.ts';
 export { classifyPullError, NO_SUCH_PLATFORM, UNREACHABLE_REGISTRY } from './pull-errors.ts';
 export { sanitizeLocation } from './redirect-target.ts';

@@ -21,8 +21,8 @@ const MISSING_PROGRAM_CODES = [126, 127];
 
 const NAMES_SHOWN = 3;
 
-/** Starts the hint of a problem that only may be the cause. */
-export const UNSHOWN_CAUSE = 'The output does not show whether that is the cause.';
+/** What to say in place of a dependency that the output does not show. */
+type Wording = Pick<LocalProblem, 'text' | 'hint'>;
 
 /**
  * Names what a failing container has on AWS but not here. Returns undefined if it lacks nothing, or
@@ -40,6 +40,7 @@ export function findMissingDependency(
     isProbed,
   }: Pick<ContainerTask, 'dependencies'> & Partial<ContainerTask>,
   hasExited = false,
+  unshown?: Wording,
 ): LocalProblem | undefined {
   const outputs = [logTail.join('\n'), containers?.[container]?.healthOutput || []].flat();
   const all = [containers?.[container]?.unknownHost ?? [], dependencies?.unavailable ?? []].flat();
@@ -83,7 +84,10 @@ export function findMissingDependency(
     text: `Container ${container} depends on ${first.name}, which is not available locally: ${first.reason}${also}`,
     hint:
       suggestServer(key, standIns, logTail) ??
-      [!isShown && UNSHOWN_CAUSE, first.hint, entry].filter(Boolean).join(' '),
+      [!isShown && 'The output does not show whether that is the cause.', first.hint, entry]
+        .filter(Boolean)
+        .join(' '),
+    ...(!isShown && unshown),
     isDoubt: true,
     ...([first, ...rest].some((one) => one.explainsAnyCheck) && { explainsAnyCheck: true }),
   };
@@ -99,11 +103,12 @@ export function findLocalCause(
   exit: ContainerExit,
   task: ContainerTask,
   hasExited = false,
+  unshown?: Wording,
 ): LocalProblem | undefined {
   return (
     findServerLimit(container, exit, task) ??
     findEmptyDatabase(container, exit, task) ??
-    findMissingDependency(container, exit, task, hasExited) ??
+    findMissingDependency(container, exit, task, hasExited, unshown) ??
     findUnansweredCall(container, exit, task) ??
     findSurroundingsProblem(task, container, exit) ??
     findAddressRangeProblem(task, container, exit.logTail)

@@ -8,7 +8,13 @@ import {
   resolve as resolvePath,
   throwIfAborted,
 } from '../../../base/host/index.ts';
-import type { OutputPipes } from './output-pipes.ts';
+
+export interface OutputPipes {
+  /** The descriptors for the standard output and error of a child. */
+  readonly ends: readonly number[];
+  /** Call it once the child has started. */
+  read(): readonly Readable[];
+}
 
 export interface CommandOptions {
   readonly directory: string;

@@ -7,9 +7,9 @@ import { join } from '../../../base/host/index.ts';
 import { getRunPrefix } from '../../../base/store/index.ts';
 import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import type { SmokeTestContext } from '../../../deploy/requests/operations.ts';
-import { openOutputPipes } from '../../../deploy/targets/cdk/output-pipes.ts';
 import { captureShellCommand } from '../../../deploy/targets/cdk/process.ts';
 import type { TestResult } from '../../../output/result/index.ts';
+import { openOutputPipes } from './output-pipes.ts';
 import { type collectTestInputs, inheritVariables } from './test-inputs.ts';
 
 export type TestEnd = Pick<TestResult, 'status' | 'reason' | 'exitCode' | 'output'>;

@@ -10,7 +10,6 @@ import {
   readExitLog,
   type TrackedTask,
   toContainerName,
-  UNSHOWN_CAUSE,
 } from '../../containers/index.ts';
 import { inspectContainer, removeContainer, removeContainers } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
@@ -108,18 +107,13 @@ function markFailure(
   { onlyHere, ...exit }: ContainerExit,
   line = 'overcast-cfn.yml',
 ): ContainerExit {
-  const told = onlyHere?.hint.startsWith(UNSHOWN_CAUSE)
-    ? {
-        text: `The preStart at ${line} failed with exit code ${exit.exitCode}`,
-        hint: 'Correct what its output names, or remove the entry.',
-      }
-    : { text: `The preStart at ${line} failed. ${onlyHere?.text}` };
+  const text = `The preStart at ${line} failed. ${onlyHere?.text}`;
   return {
     ...exit,
     isFinal: true,
     isPreStart: true,
     preStartLine: line,
-    ...(onlyHere && { onlyHere: { ...onlyHere, ...told } }),
+    ...(onlyHere && { onlyHere: { ...onlyHere, text } }),
   };
 }
 
@@ -158,7 +152,10 @@ async function waitForOutcome(
   const logTail = await readExitLog((lines) => readLogTail(daemon, name, lines));
   if (inspected?.isRunning === false) {
     const exit = { logTail, exitCode: inspected.exitCode, outOfMemory: inspected.outOfMemory };
-    const onlyHere = findLocalCause(container, exit, task, true);
+    const onlyHere = findLocalCause(container, exit, task, true, {
+      text: `Its command exited with code ${exit.exitCode}`,
+      hint: 'Correct what its output names, or remove the entry.',
+    });
     return { ...exit, ...(onlyHere && { onlyHere }) };
   }
   const onlyHere = {

@@ -4,15 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
-import type { Readable } from 'node:stream';
 import { join } from '../../../base/host/index.ts';
-
-export interface OutputPipes {
-  /** The descriptors for the standard output and error of a child. */
-  readonly ends: readonly number[];
-  /** Call it once the child has started. */
-  read(): readonly Readable[];
-}
+import type { OutputPipes } from '../../../deploy/targets/cdk/process.ts';
 
 /** Returns undefined if the system needs no real pipes, or cannot create them. */
 export function openOutputPipes(): OutputPipes | undefined {
