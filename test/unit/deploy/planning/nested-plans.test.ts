@@ -53,7 +53,10 @@ test('the images of nested stacks at any depth are listed before deployment', (t
     [
       ['root'],
       ['root-Given', { reference: 'web:2' }],
-      ['root-Made', { unknown: 'an image of Task is not known until deployment' }],
+      [
+        'root-Made',
+        { unknown: 'an image of Task is not known until deployment', logicalId: 'Task' },
+      ],
       ['root-Deep'],
       ['root-Deep-Child', { reference: 'web:3' }],
     ],
