@@ -72,7 +72,10 @@ export async function judgeStackServices(
       assumptions: [...outcome.assumptions, ...assumptions],
       assumptionKinds: new Map([
         ...(outcome.assumptionKinds ?? []),
-        ...assumptions.map((text) => [text, 'container-start'] as const),
+        // Without a watch, the start itself has still been checked.
+        ...(watches.ages.ageMs > 0 ? assumptions : []).map(
+          (text) => [text, 'container-start'] as const,
+        ),
       ]),
       soundServices: proven.map(({ service }) =>
         getServicePath(world, service.stack, service.logicalId),
