@@ -114,6 +114,61 @@ for (const seed of listSeeds(3)) {
   });
 }
 
+/** Each is the reason why a likely setting cannot work, or why the first command fails. */
+const TRAPS = ['failing migration', 'ignored migration', 'no database name', 'retired version'];
+
+for (const seed of listSeeds(TRAPS.length)) {
+  const trap = deal(seed, 'trap', TRAPS);
+  const project: Project = {
+    database: deal(seed, 'own database', ['same stack', 'other stack'] as const),
+    wiring: deal(seed, 'wiring', WIRINGS),
+    migration: trap === 'ignored migration' ? 'tool' : deal(seed, 'migration', MIGRATIONS),
+    image: 'beside',
+    properties: {
+      ...(trap === 'no database name' && { DBName: undefined }),
+      ...(trap === 'retired version' && { EngineVersion: '15.3' }),
+    },
+  };
+  test(`a step loses no progress unless it is withdrawn, and is not repeated: ${trap}, ${JSON.stringify(project)}`, async (t) => {
+    const { cli, config, paste, deploy } = openProject(t, project);
+    if (trap === 'ignored migration') cli.write('.dockerignore', 'manage.py\n');
+    if (trap === 'failing migration')
+      cli.write(project.migration === 'tool' ? 'manage.py' : 'migrate.py', 'open("/seed.csv")\n');
+    const rate = ({ code, text, page }) =>
+      [text.includes('Running the test'), page !== '', code === 0].lastIndexOf(true);
+    const followed: string[] = [];
+    let run = await deploy();
+    while (/overcast-cfn\.yml:\n\n|^\s*overcast-cfn deploy .*--assume-existing/m.test(run.text)) {
+      const { block, command } = readStep(run.text);
+      assert.ok(!followed.includes(block + command) && followed.length < 3, run.text);
+      followed.push(block + command);
+      appendFileSync(config, `${block}\n`);
+      const earlier = run;
+      run = await paste(command);
+      const isWithdrawn =
+        /preStart at overcast-cfn\.yml:\d+ failed with[\s\S]*seed\.csv[\s\S]*Remove/.test(run.text);
+      assert.ok(rate(run) >= rate(earlier) || isWithdrawn, `${earlier.text}\n${run.text}`);
+    }
+    assert.notDeepEqual(followed, [], run.text);
+    assert.equal(run.code === 0, !trap.includes('migration'), run.text);
+  });
+}
+
+test('the rows of a database that AWS would not create survive a repeat and its correction', async (t) => {
+  const withVersion = (EngineVersion: string) => ({ ...PLAIN, properties: { EngineVersion } });
+  const { cli, config, common, paste, deploy } = openProject(t, withVersion('15.3'));
+  writeFileSync(config, URL_SETTING + TASK_SETTING);
+  const assertRun = async (...expected: unknown[]) => {
+    const { code, page, text } = await deploy();
+    assert.deepEqual([code, page.split(' ').sort().join(' ')], expected, text);
+  };
+  await assertRun(1, 'row');
+  await paste(`overcast-cfn run Schema ${common} -- python3 /migrate.py typed`);
+  await assertRun(1, 'row typed');
+  writeFiles(cli.folder, generateFiles(withVersion('17')));
+  await assertRun(0, 'row typed');
+});
+
 test('a migration task runs first, again when it changes, and fails with its line', async (t) => {
   const project = { ...PLAIN, queriesFirst: true };
   const { cli, config, deploy, assertHidden } = openProject(t, project);

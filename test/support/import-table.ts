@@ -48,6 +48,7 @@ const EXTRA_ENTRIES = [
   /^features\/migrate\/commands\//,
   /^input\/discovery\/own-images\.ts$/,
   /^runtime\/containers\/task-plan\.ts$/,
+  /^runtime\/backing\/aws\/file-sources\.ts$/,
   /^features\/stacks\/validate\.ts$/,
   /^cloudformation\/resources\/providers\.ts$/,
   /^runtime\/containers\/state\.ts$/,

@@ -21,6 +21,7 @@ export {
   listConnectRoutes,
   listDiscoveryHosts,
   listDiscoveryNames,
+  listPossibleHosts,
   listRecordSets,
   listReferencedNames,
   listTaskNames,

@@ -3,6 +3,8 @@ export interface AssumedResources {
   readonly isDeploying: boolean;
   /** Set if only the faults of a first creation are waived. */
   readonly isCreationOnly?: true;
+  /** Set if the stack does not exist on AWS, so that each of its updates stands for a creation. */
+  readonly isProvisional?: true;
   /** Set once any fault of the base has been waived. */
   hasFaults: boolean;
   /** By stack ID and logical ID. */

@@ -165,6 +165,7 @@ const CATALOG = {
   'TASK-NOT-RUN': { warning: 'advice', title: 'own', scenario: [] },
   'SCHEDULED-TASK-FAILS': { warning: 'advice', title: 'own', scenario: [] },
   'EMULATOR-DATA-LOST': { warning: 'advice', title: 'own', scenario: [] },
+  'VARIABLE-WITHHELD': { warning: 'advice', title: 'own', scenario: [] },
   'AWS-VALUE-MISSING': { warning: 'advice', title: 'own', scenario: [] },
   'CONNECTION-BLOCKED': { warning: 'risk', title: 'own', scenario: [] },
   'RESOURCE-NOT-GRANTED': { warning: 'risk', title: 'own', scenario: [] },

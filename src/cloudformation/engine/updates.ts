@@ -1,6 +1,7 @@
 import { assertDefined, jsonEquals, type LogicalId } from '../../base/common/index.ts';
 import type { ResourceModel } from '../../input/language/index.ts';
 import { findReplacementCauses } from '../change-sets/index.ts';
+import { listIdentifyingProperties } from '../schemas/index.ts';
 import { getTypeFacts, type OperationScope } from './context.ts';
 import { ENGINE_FAILURES, type EngineFailure } from './failures.ts';
 import {
@@ -128,7 +129,11 @@ function classifyChange(
     // https://github.com/aws-cloudformation/cloudformation-coverage-roadmap/issues/2095
     return old.deletionPolicy === model.deletionPolicy ? 'none' : 'policy';
   }
-  const replaces = findReplacementCauses(facts, resource.properties, properties).length > 0;
+  const createOnly = context.isProvisional?.(stack)
+    ? listIdentifyingProperties(facts)
+    : facts.createOnly;
+  const replaces =
+    findReplacementCauses({ createOnly }, resource.properties, properties).length > 0;
   return update === undefined || replaces ? 'replacement' : 'in-place';
 }
 

@@ -109,7 +109,8 @@ export function createStandaloneProvider(
 
 function createHandlers(
   definition: ResourceDefinition,
-  context: AccountContext & Pick<ProviderContext, 'stabilizing' | 'isFull' | 'hasFailedLocally'>,
+  context: AccountContext &
+    Pick<ProviderContext, 'stabilizing' | 'isFull' | 'hasFailedLocally' | 'base'>,
 ): ResourceProvider {
   const { account, ecs, storesWithin } = context;
   const isInDoubt = definition.preconditions && ecs.account.listPlaceholders?.().length;
@@ -119,6 +120,7 @@ function createHandlers(
     store: account.other,
     storesWithin,
     hasFailedLocally: context.hasFailedLocally,
+    isProvisional: context.base?.isProvisional,
     mayStandFor: isInDoubt ? ecs.account.mayStandFor : undefined,
     listUsers: (identifier) => listServicesWithInterfaceIn(account.ecs, identifier),
     get nowMs() {

@@ -169,3 +169,15 @@ export function getAtDottedPath(model: JsonObject, path: string): JsonValue | un
   if (!path.includes('.')) return getOwnMember(model, path);
   return path.split('.').reduce<JsonValue | undefined>(getOwnMember, model);
 }
+
+/**
+ * Lists the properties whose change replaces a resource of a stack that AWS has never created. A
+ * correction, such as another engine mode, must leave a local database its data.
+ */
+export function listIdentifyingProperties({ typeName, createOnly }: TypeFacts): readonly string[] {
+  return /^AWS::(RDS|DocDB|ElastiCache)::/.test(typeName)
+    ? createOnly.filter((pointer) =>
+        /([Nn]ame|Identifier|(Cluster|Group|User)Id|Engine)$/.test(pointer),
+      )
+    : createOnly;
+}

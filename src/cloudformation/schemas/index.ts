@@ -7,6 +7,7 @@ export {
   getResourceAttribute,
   isAttributeUnset,
   listAttributeNames,
+  listIdentifyingProperties,
 } from './identity.ts';
 export { isIpv6BlockList, listIpv6Blocks } from './ipv6-blocks.ts';
 export type { PackEntry } from './pack.ts';

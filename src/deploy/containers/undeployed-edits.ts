@@ -79,7 +79,7 @@ function describeEarlierSecrets(
       stackName: stack.stackName,
       logicalId,
       key: 'secrets',
-      title: `The tasks of ${logicalId} have the earlier value of a secret or SSM parameter`,
+      title: `The tasks of ${logicalId} have the earlier value of a secret, an SSM parameter or an environment file`,
       where: null,
       evidence: [],
       hint: 'As on AWS, a task reads its secrets only when it starts. To start new tasks, run "overcast-cfn stop" and deploy again.',

@@ -154,6 +154,7 @@ export function createEngineContext(world: World, config: ControllerConfig): Eng
     hasResource: (stack: Stack, type: string, identifier: string) =>
       hasResource(getAccount(world, toEnvironmentKey(stack.place)), type, identifier),
     hasFailedLocally: (stack: Stack) => hasFailedLocally(world, stack),
+    isProvisional: (stack: Stack) => getStackSettings(world, stack)?.provisional !== undefined,
     findOutsideExporter: (stack: Stack, name: string) =>
       asString(
         getAtPath(getAccount(world, toEnvironmentKey(stack.place)).taken, ['exports', name]),

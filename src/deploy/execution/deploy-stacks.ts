@@ -12,6 +12,7 @@ import { isRealTime } from '../../runtime/backends/backends.ts';
 import { getServicePath } from '../../runtime/loop/known-images.ts';
 import type { StackSettings, World } from '../../runtime/world/index.ts';
 import { changesImages, type EarlierWorld, trackEarlierWorld } from '../checks/next-tasks/reach.ts';
+import { addOmittedVariableWarnings } from '../containers/omitted-variables.ts';
 import { compareServices, listOutdatedServices } from '../containers/outdated-services.ts';
 import { findScaling, listScaleAssumptions } from '../containers/scaled-services.ts';
 import { keepSoundVersions, releaseSoundVersions } from '../containers/sound-versions.ts';
@@ -211,7 +212,8 @@ async function applyStack(
     const soundServices = sound
       .filter((one) => hasEverWorked(session.world, one) !== false)
       .map((one) => getServicePath(session.world, one.stack, one.logicalId));
-    const done = await executePlan(context, session, marked, plan, runner);
+    const executed = await executePlan(context, session, marked, plan, runner);
+    const done = { ...executed, findings: addOmittedVariableWarnings(executed) };
     const live = getLiveStack(done);
     if (live && isRealTime(session.world)) releaseSoundVersions(session.world, live);
     if (live && isDeployed(done.result)) context.onServing?.({ world: session.world, stack: live });

@@ -205,7 +205,8 @@ export function toPlanArguments(context: DeployContext, target: StackTarget) {
   const { onChangedValue } = context;
   const known = { invent, capabilities, rollbackDisabled, importsExisting, onChangedValue };
   const existsOnAws =
-    context.request.assumeExisting ?? findSavedSettings(context, target)?.existing;
+    target.isProvisional ||
+    (context.request.assumeExisting ?? findSavedSettings(context, target)?.existing);
   const options = { ...known, existsOnAws: Boolean(existsOnAws), worlds: context.tx.worlds };
   return [world, registry, withStored, options] as const;
 }
@@ -247,9 +248,11 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
     ...(target.assembly && { assembly: target.assembly }),
     ...((target.isAdded ?? (target.isDependency && stored?.isAdded)) && { isAdded: true }),
     ...(request.purpose?.kind === 'project-deploy' && { hasProjectSettings: true }),
-    ...((request.assumeExisting ?? target.existsOnAws ?? stored?.existing) && {
-      existing: { ...stored?.existing },
-    }),
+    ...((request.assumeExisting ?? target.existsOnAws ?? stored?.existing)
+      ? { existing: { ...stored?.provisional, ...stored?.existing } }
+      : (target.isProvisional ?? deployed?.provisional) && {
+          provisional: { ...deployed?.provisional },
+        }),
     ...(Object.keys(substitutions).length > 0 && { substitutions }),
     ...(isRealTime({ kind })
       ? { containers: resolveContainerSettings(context, target, stored?.containers) }

@@ -163,6 +163,8 @@ function omitLocalLimits(request: ResolvedDeploy): ResolvedDeploy {
 
 /**
  * Adds each stack's prediction and, if it is worse than the local result, the findings behind it.
+ *
+ * @param isWaivedHere - Selects further findings, which the local run cannot have
  */
 export function addPredictions<T extends StackReport>(
   reports: readonly T[],
@@ -174,6 +176,7 @@ export function addPredictions<T extends StackReport>(
     assumptionKinds = new Map(),
     elsewhere = [],
   }: PredictedRun,
+  isWaivedHere: (finding: Finding) => boolean = () => false,
 ): readonly T[] {
   const predicted = new Map(results.map((result) => [toStablePath(result, results), result]));
   const isObserved = assumptions !== undefined;
@@ -209,7 +212,10 @@ export function addPredictions<T extends StackReport>(
   return merged.map((item, index) => ({
     ...item,
     ...(index === 0 && { assumptionKinds: new Map([...(item.assumptionKinds ?? []), ...kinds]) }),
-    findings: [...addAwsOnlyErrors(item, found), ...listPredictedCallWarnings(item, found)],
+    findings: [
+      ...addAwsOnlyErrors(item, found, isWaivedHere),
+      ...listPredictedCallWarnings(item, found),
+    ],
     assumptions: [
       ...item.assumptions.filter(
         (text) => !text.split(/[,.:;)]*(?:\s|$)|[/(]/).some((id) => foundElsewhere.has(id)),
@@ -230,7 +236,11 @@ function removeSimulatedOutput(finding: Finding): Finding {
 const LATE_FAILURES: readonly string[] = ['CONTAINER-EXITED', 'CHECK-FAILS', 'TARGET-UNHEALTHY'];
 
 /** An error replaces the warning about a connection that a container needs, or about a late failure. */
-function addAwsOnlyErrors(report: StackReport, predicted: readonly Finding[]): readonly Finding[] {
+function addAwsOnlyErrors(
+  report: StackReport,
+  predicted: readonly Finding[],
+  isWaivedHere: (finding: Finding) => boolean,
+): readonly Finding[] {
   const findings = report.findings.filter(
     (local) =>
       !['CONNECTION-BLOCKED', ...LATE_FAILURES].includes(local.code) ||
@@ -239,7 +249,9 @@ function addAwsOnlyErrors(report: StackReport, predicted: readonly Finding[]): r
         (other) => isAboutSame(local, other) && isAwsOnlyError({ ...report, findings: [] }, other),
       ),
   );
-  const added = predicted.filter((one) => isAwsOnlyError({ ...report, findings }, one));
+  const added = predicted.filter((one) =>
+    isAwsOnlyError({ ...report, findings }, one, isWaivedHere(one)),
+  );
   return [...added.map(removeSimulatedOutput), ...findings];
 }
 
@@ -327,12 +339,16 @@ function isWorseOnAws({ verdict, onAws }: StackResult): boolean {
   return onAws !== undefined && getWorstVerdict([verdict, onAws.verdict]) !== verdict;
 }
 
-function isAwsOnlyError({ result, nested = [], findings }: StackReport, finding: Finding): boolean {
+function isAwsOnlyError(
+  { result, nested = [], findings }: StackReport,
+  finding: Finding,
+  isWaivedHere = false,
+): boolean {
   const { code, logicalId, stackName, severity } = finding;
   const family = [result, ...nested];
   return (
     severity === 'error' &&
-    family.some(isWorseOnAws) &&
+    (isWaivedHere || family.some(isWorseOnAws)) &&
     family.some((stack) => stack.stackName === stackName) &&
     !findings.some((other) => other.code === code && other.logicalId === logicalId)
   );

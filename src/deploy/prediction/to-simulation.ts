@@ -104,7 +104,8 @@ function observeImages(before: World, after: World, operations: Operations): Obs
   const runs = operations.map(({ stack, record }) => {
     // The stack may have been removed since.
     const all = observeStackTree({ ...after, record }, after.engine.stacks[stack.stackId] ?? stack);
-    const created = all.filter((run) => !isKnown(run));
+    const isProvisional = before.settings[stack.stackId]?.provisional !== undefined;
+    const created = all.filter((run) => isProvisional || !isKnown(run));
     return { of: toQualifiedStackName(stack.place, stack.stackName), all, made: created };
   });
   const earlier = [

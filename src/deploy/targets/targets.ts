@@ -99,6 +99,8 @@ export interface StackTarget {
   readonly protection?: StackProtection;
   /** Set if the stack moves to Docker, and the user has stated that it exists on AWS. */
   readonly existsOnAws?: true;
+  /** Set if a new stack is to run in containers although AWS would not create it. */
+  readonly isProvisional?: boolean;
   readonly formerOutputs?: StackSettings['formerOutputs'];
   /** The IDs of the local images that its containers run by name. */
   readonly imageIds?: { readonly [image: string]: string };

@@ -6,6 +6,7 @@ import { planContainers, reportEmulatorCrashes } from '../../deploy/containers/p
 import { markInterrupted, type StackReport } from '../../deploy/documents/result-document.ts';
 import type { OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { createRunner, isAborted } from '../../deploy/execution/run-operation.ts';
+import { isOwnDeployment } from '../../deploy/pipeline/policy/first-creation.ts';
 import type { RuntimeChoice } from '../../deploy/planning/choose-runtime.ts';
 import type { DeployContext, DeployPlan } from '../../deploy/planning/plan-stacks.ts';
 import { resolveSettings } from '../../deploy/planning/plan-stacks.ts';
@@ -139,12 +140,19 @@ async function buildAndRun(
 ): Promise<BuiltRun | Outcome> {
   const { context, planned, kind, inContainers, runner } = deployment;
   const chosen = { ...context, defaultRuntime: planned.choice.kind };
-  const { targets, builds, sources } = await planContainers(
+  const { builds, sources, ...containers } = await planContainers(
     context,
     kind,
     inContainers,
     planned.targets,
   );
+  const targets =
+    kind === 'docker' && isOwnDeployment(context.request) && context.request.execute
+      ? await (await import('./setup/rehearse.ts')).markProvisionalStacks(
+          chosen,
+          containers.targets,
+        )
+      : containers.targets;
   const reports = startsServersEarly ? await checkImages(deployment, targets, sources) : [];
   if (reports.length > 0) return concludeUnbuilt(context, kind, planned, { reports }, runner);
   const building = buildImages(context, kind, targets, builds, runner);

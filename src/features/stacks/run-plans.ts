@@ -17,6 +17,7 @@ import { completeFindings, type ReportOptions } from '../../deploy/pipeline/pipe
 import { describeUncheckedFacts } from '../../deploy/pipeline/unread-facts.ts';
 import type { StackPlan } from '../../deploy/planning/plan-deploy.ts';
 import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
+import { resolveSettings } from '../../deploy/planning/plan-stacks.ts';
 import { explainLateCheckFailures } from '../../deploy/prediction/late-check-failures.ts';
 import {
   addPredictions,
@@ -68,7 +69,10 @@ export async function runStacks(
   runner: OperationRunner,
 ): Promise<StackRun> {
   const { tx, request } = context;
-  const before = request.predict ? forkTransaction(tx) : undefined;
+  // Only its prediction has the verdict of a provisional stack.
+  const isPredicted =
+    request.predict || targets.some((one) => resolveSettings(context, one).provisional);
+  const before = isPredicted ? forkTransaction(tx) : undefined;
   let after = tx;
   const beforeRemoval = (): void => {
     after = forkTransaction(tx);
@@ -199,6 +203,14 @@ async function addPredictionsAndFixes(
   const finished = done.flatMap((outcome) => outcome.ended ?? []);
   const start = await prepareReplay(realTime, before, after, finished);
   const predicting = { ...context, inspectsOnlyFailures: realTime === undefined };
+  if (done.some(({ settings }) => settings.provisional)) {
+    const provisional = await import('./docker/provisional-stacks.ts');
+    const created = await provisional.undoProvisionalStacks(context, start, targets);
+    const onAws = await predictDeploy(predicting, start, created, 'aws');
+    const judged = provisional.judgeAsCreations(done, onAws).map(explainLateCheckFailures);
+    provisional.confirmCreatedStacks(context, judged);
+    return addFixes(context, start, created, judged, async () => onAws);
+  }
   const expected =
     context.prediction ?? (await predictDeploy(predicting, start, targets, 'aws', planned));
   const repeat = realTime && (async () => expected);

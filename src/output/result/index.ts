@@ -104,6 +104,7 @@ export {
   judgeTrial,
   mapCauses,
   markFailedStart,
+  markLocalFailure,
   markUnproven,
 } from './judgment.ts';
 export {

@@ -90,6 +90,11 @@ export function markUnproven(stack: StackResult): StackResult {
   return stack.verdict === 'stable' ? { ...stack, verdict: 'undetermined' } : stack;
 }
 
+/** Records that an operation has failed for a cause that AWS would not have. */
+export function markLocalFailure(stack: StackResult): StackResult {
+  return { ...stack, verdict: 'undetermined' };
+}
+
 /** Returns the verdict of an environment from its judged stacks. */
 export function judgeEnvironment(stacks: readonly StackResult[]): Pick<ResultDocument, 'verdict'> {
   return { verdict: getWorstVerdict(['stable', ...stacks.map(getCombinedVerdict)]) };

@@ -28,7 +28,9 @@ export function createRequirementService(context: Dependencies): BackingService 
       const required = [
         ...listEndpoints(context, env, ecs, spec),
         ...listOtherHosts(context, ecs, spec),
-        ...spec.containers.flatMap((container) => listFiles(spec, container)),
+        ...spec.containers.flatMap((container) =>
+          listFiles(spec, container, task.local?.[container.name]?.omittedVariables),
+        ),
         ...listGrantedServices(context, ecs, spec),
       ];
       const { assumed = [], unavailable = [] } = describeInventedSecrets(context, spec);
@@ -96,6 +98,7 @@ function listOtherHosts(
 function listFiles(
   { volumes }: WorkloadSpec,
   { name: container, settings, unread }: ContainerDefinition,
+  omitted: readonly string[] | undefined,
 ): readonly RequiredDependency[] {
   const mounts = (settings?.mountPoints ?? []).flatMap(
     ({ sourceVolume: volume, containerPath }) => {
@@ -109,7 +112,7 @@ function listFiles(
   const files = {
     container,
     name: 'its environment files',
-    reason: 'they are in Amazon S3',
+    reason: omitted ? `it does not get ${omitted.join(', ')} from them` : 'they are in Amazon S3',
     hint,
     setsVariables: true,
   } as const;

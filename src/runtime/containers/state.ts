@@ -311,6 +311,8 @@ export interface LocalContainer {
   /** The key of its entry, or the one that a new entry needs. */
   readonly key: string;
   readonly testVariables: readonly string[];
+  /** The variables of its environment files that could reach a live system. */
+  readonly omittedVariables?: readonly string[];
   /** Set if a finding prints the entry that would help. `deploy` ends with one block instead. */
   readonly printsEntries?: true;
   readonly preStart?: PreStartCommand;

@@ -8,11 +8,14 @@ import type { World } from './world.ts';
 
 /** A resource that an update adds or replaces is new on AWS too, so only the stack's creation waives anything. */
 export function findAssumedResources(world: World, stack: Stack): AssumedResources | undefined {
-  const resources = getStackSettings(world, stack)?.existing;
+  const { existing: resources, provisional } = getStackSettings(world, stack) ?? {};
+  const waiver = { hasFaults: false, isCreationOnly: true } as const;
+  if (provisional)
+    return { ...waiver, resources: provisional, isDeploying: true, isProvisional: true };
   if (world.base !== undefined || resources === undefined) return world.base;
   const isDeploying =
     world.engine.stacks[stack.rootId ?? stack.stackId]?.operation?.kind === 'CREATE';
-  return { resources, isDeploying, hasFaults: false, isCreationOnly: true };
+  return { ...waiver, resources, isDeploying };
 }
 
 /** Whether a resource was created together with a stack that exists on AWS, where it has had time to get its contents. */

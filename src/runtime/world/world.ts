@@ -340,6 +340,8 @@ export interface StackSettings {
   readonly substitutions?: Substitutions;
   /** Set if the user has stated that the stack exists on AWS. It has the resources that AWS would not create today. */
   readonly existing?: AssumedResources['resources'];
+  /** Set while the stack runs in containers although AWS would not have created it. It has the same resources as `existing`. */
+  readonly provisional?: AssumedResources['resources'];
   /** The imports of the project's stacks that a check does not simulate. */
   readonly importers?: readonly { readonly stackName: string; readonly exportName: string }[];
   readonly containers?: ContainerSettings;

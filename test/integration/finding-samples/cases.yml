@@ -838,6 +838,8 @@ ORIGIN-UNREACHABLE:
             ViewerProtocolPolicy: redirect-to-https
             CachePolicyId: 4135ea2d-6df8-44a3-9df3-4b5a84be39ad
 
+VARIABLE-WITHHELD: { reason: Only a container gets the variables of an environment file }
+
 PAGE-CALLS-AWS: { reason: The warning is about the files of a bucket in Docker }
 
 BALANCER-UNREACHABLE:

@@ -18,7 +18,7 @@ const SCHEME_PORTS: { readonly [scheme: string]: string } = { http: '80', https:
 
 /** Finds the known hosts in a setting, with the port that follows or that the URL implies. */
 export function findAddresses(
-  setting: ContainerSetting,
+  setting: Pick<ContainerSetting, 'variable' | 'text'> & Partial<ContainerSetting>,
   hosts: Pick<ReadonlySet<string>, 'has'>,
 ): readonly Address[] {
   const { variable, isWholeSecret } = setting;

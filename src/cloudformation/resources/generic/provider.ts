@@ -26,6 +26,7 @@ import {
   getAtDottedPath,
   getPrimaryIdentifier,
   type HandlerRequest,
+  listIdentifyingProperties,
   type ProgressEvent,
   type ResourceProvider,
   type TypeFacts,
@@ -55,6 +56,7 @@ export interface GenericContext {
   listUsers?(identifier: string): readonly string[];
   /** See `ProviderContext`. */
   readonly hasFailedLocally?: (() => boolean) | undefined;
+  readonly isProvisional?: boolean | undefined;
   readonly mayStandFor?: ResourceView['mayStandFor'];
 }
 
@@ -191,11 +193,17 @@ function update(facts: TypeFacts, context: GenericContext, request: HandlerReque
     const isForward = request.isRollback === undefined;
     const definition = getResourceDefinition(facts.typeName);
     const immutable = isForward ? (definition.immutable?.(before, desired) ?? []) : [];
-    const fixed = [...facts.createOnly, ...immutable];
+    const createOnly = [...facts.createOnly, ...immutable];
+    const fixed = context.isProvisional
+      ? listIdentifyingProperties({ ...facts, createOnly })
+      : createOnly;
     if (fixed.some((pointer) => isChanged(before, desired, pointer.split('/').slice(1)))) {
       return notUpdatable(facts.typeName, identifier);
     }
-    const failure = isForward ? definition.updateRule?.(before, desired, context.store) : undefined;
+    const failure =
+      isForward && !context.isProvisional
+        ? definition.updateRule?.(before, desired, context.store)
+        : undefined;
     if (failure !== undefined) return toFailedEvent(failure);
     const rejection = checkRequest(facts, context, request, identifier);
     if (rejection !== undefined) return rejection;

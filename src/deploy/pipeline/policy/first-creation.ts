@@ -24,23 +24,29 @@ const EXPLANATIONS: { readonly [Fault in CreationFault]: string } = {
 
 const OPTION = '--assume-existing';
 
+/** Whether the user deploys the stacks, as opposed to checking them or comparing them with a base. */
+export function isOwnDeployment({ purpose, base, fromAws }: ResolvedDeploy): boolean {
+  return (
+    ['deploy', 'project-deploy'].includes(purpose?.kind ?? 'deploy') &&
+    base === undefined &&
+    !fromAws
+  );
+}
+
 /** Marks the faults of a new stack. An update that has such a fault really repeats the request. */
 export function markFirstCreation(
   reports: readonly StackReport[],
   request: ResolvedDeploy | undefined,
 ): readonly StackReport[] {
-  const isDeployment =
-    request !== undefined &&
-    ['deploy', 'project-deploy'].includes(request.purpose?.kind ?? 'deploy') &&
-    request.base === undefined &&
-    !request.fromAws;
+  const isDeployment = request !== undefined && isOwnDeployment(request);
   const isReplay = ['control', 'trial'].includes(request?.purpose?.kind ?? '');
   const offer =
     isDeployment || request?.purpose?.kind === 'explain'
       ? ''
       : ' To check an existing stack, add --base with its deployed version.';
   return reports.map((report: StackReport & Partial<Pick<StackOutcome, 'settings'>>) => {
-    const { operation, forcedDeployments = [] } = report.result;
+    const { forcedDeployments = [] } = report.result;
+    const operation = report.settings?.provisional ? 'CREATE' : report.result.operation;
     // A new build leaves the template as it is, so the review of the stack repeats its creation.
     if (operation === 'UPDATE' && forcedDeployments.length > 0 && report.result.changes === 0) {
       const isPast = (one: Finding): boolean => !isErrorFinding(one) && !!findCreationFault(one);

@@ -64,14 +64,20 @@ export function listSetupContainers(
       const task = configureTask({ world, entries, values: real }, declared, options);
       const { unavailable = [] } = describeInventedSecrets({ values }, task.spec);
       const invented = [...unavailable, ...listInventedValues(world, task)];
-      return task.spec.containers.map((definition) => {
-        const { name: container } = definition;
+      return task.spec.containers.map((configured) => {
+        const { name: container } = configured;
+        const { omittedVariables: omitted = [] } = task.local[container] ?? {};
+        const definition = {
+          ...configured,
+          environment: [...configured.environment, ...omitted.map((name) => ({ name, value: '' }))],
+        };
         const variables = revealVariables(values, task.spec, definition);
         const standIns = toStandIns(invented, definition);
         const fillers = variables
           .filter(
             ({ name, value }) =>
-              definition.secrets.some((one) => one.name === name) && FILLER.test(value),
+              omitted.includes(name) ||
+              (definition.secrets.some((one) => one.name === name) && FILLER.test(value)),
           )
           .filter(({ name }) => standIns.every(({ variable }) => variable !== name))
           .map(

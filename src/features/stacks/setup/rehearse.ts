@@ -1,6 +1,7 @@
 // Shows in a simulated copy what a deployment in Docker would create.
 
 import type { Stack } from '../../../cloudformation/engine/index.ts';
+import { findStack } from '../../../cloudformation/engine/index.ts';
 import type { StackOutcome } from '../../../deploy/outcomes/stack-outcome.ts';
 import { getLiveStack } from '../../../deploy/outcomes/stack-outcome.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
@@ -12,7 +13,10 @@ import {
 import { forkAsSimulation } from '../../../deploy/prediction/to-simulation.ts';
 import { omitProgress, type ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import { needsRecreation } from '../../../deploy/workspace/stored-parameters.ts';
+import { findOwningStack } from '../../../output/result/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
+import { isCreationError } from '../docker/provisional-stacks.ts';
 import { seedAndPlan } from '../plan-deployment.ts';
 
 export interface Rehearsal {
@@ -62,4 +66,31 @@ function forkContext(context: DeployContext, options: Partial<ResolvedDeploy>): 
     defaultRuntime: 'simulation',
     inspectsOnlyFailures: true,
   };
+}
+
+/** Marks the new stacks that have a fault of a first creation, and those that a failure keeps AWS from reaching. */
+export async function markProvisionalStacks(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+): Promise<readonly StackTarget[]> {
+  const { engine } = context.tx.session('docker').world;
+  const created = targets.filter(({ place, stackName }) => {
+    const stack = findStack(engine, place, stackName);
+    return stack === undefined || needsRecreation(stack);
+  });
+  const mark = (isMarked: (target: StackTarget) => boolean): readonly StackTarget[] =>
+    targets.map((one) => (created.includes(one) ? { ...one, isProvisional: isMarked(one) } : one));
+  const unmarked = mark(() => false);
+  const { invent, runtime, assumeExisting } = context.request;
+  if (created.length === 0 || !invent || runtime !== 'docker' || assumeExisting) return unmarked;
+  const predicted = await predictWithoutContainers(context, unmarked);
+  if (predicted === undefined) return unmarked;
+  const roots = predicted.results.filter(({ parent }) => parent === null);
+  const faulty = predicted.findings
+    .filter(isCreationError)
+    .map((one) => findOwningStack(one, roots));
+  return mark(
+    ({ stackName }) =>
+      faulty.includes(stackName) || roots.every((one) => one.stackName !== stackName),
+  );
 }

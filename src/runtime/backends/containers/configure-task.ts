@@ -10,15 +10,19 @@ import {
   type ContainerEntry,
   type LocalSettings,
   listContainerKeys,
+  mayNameSecret,
   mergeContainerEntries,
 } from '../../../base/common/index.ts';
+import { revealVariables } from '../../backing/index.ts';
 import {
   type ConfiguredTask,
   type ContainerStackOptions,
+  readServerVariable,
   type SecretResolver,
   selectImage,
 } from '../../containers/index.ts';
 import { findServiceStack, findStackResource, type World } from '../../world/index.ts';
+import { listFileVariables, namesOutsideHost } from './environment-files.ts';
 import type { GivenVariableReader } from './given-values.ts';
 import { listSidecars, listVendorContainers } from './sidecars.ts';
 
@@ -26,7 +30,7 @@ export interface TaskConfiguration {
   readonly world: World;
   readonly entries: ContainerEntries;
   /** Must not invent secrets. */
-  readonly values: Pick<SecretResolver, 'secret'>;
+  readonly values: SecretResolver;
   readonly preStartLines?: LocalSettings['preStartLines'] | undefined;
   readonly printsEntries?: true | undefined;
   readonly listGiven?: GivenVariableReader;
@@ -72,12 +76,17 @@ export function configureTask(
     const { used, ...variables } = setTestValues(definition, { environment }, failsOnAws);
     const sentences = describeValues(name, { environment }, used);
     for (const text of sentences) note?.(text);
+    const { omitted, ...loaded } = addFileVariables({ world, values }, spec, {
+      ...definition,
+      ...variables,
+    });
     return {
-      definition: { ...definition, ...variables },
+      definition: loaded,
       // The most specific entry decides, so a suggestion must extend that one.
       local: {
         key: found.at(-1) ?? name,
         testVariables: used,
+        ...(omitted.length > 0 && { omittedVariables: omitted }),
         ...(printsEntries && { printsEntries }),
         ...(entry.preStart && { preStart: entry.preStart }),
         ...(preStartLine && { preStartLine }),
@@ -131,6 +140,45 @@ function setTestValues(
     used,
     environment: [...environment.filter(isKept), ...replaced],
     secrets: secrets.filter(isKept),
+  };
+}
+
+/** The task definition and the test values outrank an environment file. */
+function addFileVariables(
+  { world, values }: Pick<TaskConfiguration, 'world' | 'values'>,
+  spec: WorkloadSpec,
+  definition: ContainerDefinition,
+): ContainerDefinition & { readonly omitted: readonly string[] } {
+  const { environment, secrets, unread } = definition;
+  if (!unread.includes('environmentFiles')) return { ...definition, omitted: [] };
+  const { variables, isComplete } = listFileVariables(world, spec, definition.name);
+  const added = variables.filter(({ name }) =>
+    [...environment, ...secrets].every((one) => one.name !== name),
+  );
+  // A password must not complete the address of a live server that the task definition has.
+  const liveKinds = revealVariables(values, spec, {
+    ...definition,
+    environment: environment.filter((one) =>
+      spec.containers.some((own) => own.environment.includes(one)),
+    ),
+  })
+    .filter(({ name, value }) => namesOutsideHost([world], name, value))
+    .flatMap(({ name }) => readServerVariable(name)?.kind ?? []);
+  const readable = revealVariables(values, spec, { ...definition, environment: [], secrets: added })
+    .map(({ name }) => name)
+    .filter(
+      (name) =>
+        values.givenKeys?.includes(name) ||
+        !(mayNameSecret(name) && liveKinds.some((kind) => kind === readServerVariable(name)?.kind)),
+    );
+  const omitted = added.flatMap(({ name }) => (readable.includes(name) ? [] : name));
+  return {
+    ...definition,
+    secrets: [...secrets, ...added.filter(({ name }) => readable.includes(name))],
+    unread: unread.filter(
+      (field) => field !== 'environmentFiles' || !isComplete || omitted.length > 0,
+    ),
+    omitted,
   };
 }
 

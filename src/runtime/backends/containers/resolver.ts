@@ -22,6 +22,7 @@ import type { SecretResolver, UnresolvedSecret } from '../../containers/index.ts
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 import type { revealReferences } from './database-references.ts';
+import { parseFileReference, readFileVariable } from './environment-files.ts';
 import { notePassword } from './saved-output.ts';
 import { parseValueFrom, type SecretReference, toSecretReference } from './secret-reference.ts';
 
@@ -71,6 +72,13 @@ export function createResolver(
       return unknown[0] === undefined ? revealed : { unknown: unknown[0] };
     },
     secret(service, valueFrom) {
+      const variable = parseFileReference(valueFrom);
+      if (variable) {
+        const value =
+          asText(getOwnMember(known.secrets, variable.name)) ??
+          readFileVariable(worlds, variable.file, variable.name);
+        return value === undefined ? { unknown: valueFrom } : this.reveal(service, value);
+      }
       const accounts = findAccounts(worlds, service);
       const secret = parseValueFrom(valueFrom);
       const found =

@@ -5,6 +5,7 @@ import { digestSecret } from '../../../base/common/index.ts';
 import type { ContainerTask, SecretResolver } from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
+import { listFileVariables, parseFileReference } from './environment-files.ts';
 import { createResolver } from './resolver.ts';
 
 const REFERENCE = /\{\{resolve:[^{}]+\}\}/g;
@@ -57,8 +58,9 @@ export function deriveSecretsDigest(
 function listGivenSecrets(
   world: World,
   { secrets }: SensitiveValues,
-  { owner, containers }: WorkloadSpec,
+  spec: WorkloadSpec,
 ): readonly GivenSecret[] {
+  const { owner, containers } = spec;
   if (owner === null || Object.keys(secrets).length === 0) return [];
   const withFile = createResolver([world], { hidden: {}, secrets });
   const withoutFile = createResolver([world], { hidden: {}, secrets: {} });
@@ -77,9 +79,11 @@ function listGivenSecrets(
       );
     const { environment, entryPoint, command, healthCheck } = definition;
     return [
-      ...definition.secrets.flatMap(({ name, valueFrom }) =>
-        read(name, (from) => from.secret(owner, valueFrom)),
-      ),
+      // The file can supply a variable of an environment file that the task has left out.
+      ...[
+        ...definition.secrets.filter(({ valueFrom }) => !parseFileReference(valueFrom)),
+        ...listFileVariables(world, spec, container).variables,
+      ].flatMap(({ name, valueFrom }) => read(name, (from) => from.secret(owner, valueFrom))),
       ...environment.flatMap(({ name, value }) => readText(name, value)),
       ...[...entryPoint, ...command, ...(healthCheck?.command ?? [])].flatMap((text) =>
         readText('', text),

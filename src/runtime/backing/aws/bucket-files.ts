@@ -2,7 +2,6 @@
 
 import { createHash } from 'node:crypto';
 import { isError } from '../../../base/common/index.ts';
-import { readFileSync } from '../../../base/host/index.ts';
 import type { CreatedResource, EmulatorState } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import {
@@ -15,6 +14,7 @@ import {
   type FileSource,
   listFileSources,
   listSourceFiles,
+  readContent,
   SourceError,
   type SourceFile,
 } from './file-sources.ts';
@@ -127,22 +127,6 @@ async function uploadFiles(
     context.progress.note?.(
       `Uploaded ${uploads} ${uploads === 1 ? 'file' : 'files'} to bucket ${entry.name}${removed.length > 0 ? `, and removed ${removed.length}` : ''}`,
     );
-}
-
-function readContent({ path, source: { deployment } }: SourceFile): Buffer {
-  const content = readFileSync(path);
-  const markers = Object.entries(deployment?.markers ?? {}).filter(([marker]) =>
-    content.includes(marker),
-  );
-  if (markers.length === 0) return content;
-  const encode = (value: string): string =>
-    deployment?.escapesJson ? JSON.stringify(value).slice(1, -1) : value;
-  return Buffer.from(
-    markers.reduce(
-      (text, [marker, value]) => text.replaceAll(marker, () => encode(String(value))),
-      content.toString(),
-    ),
-  );
 }
 
 /** Returns the start of each object's ETag, by key. */

@@ -19,13 +19,14 @@ import {
   join,
   leadsOutside,
   readdirSync,
+  readFileSync,
   realpathSync,
   relative,
   resolve,
   statSync,
   toRealPath,
 } from '../../../base/host/index.ts';
-import { isUndeleted, listAllStacks } from '../../world/index.ts';
+import { isUndeleted, listAllStacks, type World } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 
 export interface FileSource {
@@ -70,7 +71,7 @@ export function listFileSources(
     );
     return [];
   });
-  const deployed = listDeployments(context, note).filter((one) =>
+  const deployed = listDeployments([context.world, ...context.worlds], note).filter((one) =>
     configured.every(({ bucket }) => bucket !== one.bucket),
   );
   return [...deployed, ...configured];
@@ -96,11 +97,11 @@ function findBuckets(
   return [...new Set(names)];
 }
 
-function listDeployments(
-  { world, worlds }: BackingContext,
+export function listDeployments(
+  worlds: readonly World[],
   note: (text: string) => void,
 ): readonly FileSource[] {
-  return [...new Set(listAllStacks([world, ...worlds]))].filter(isUndeleted).flatMap((stack) =>
+  return [...new Set(listAllStacks(worlds))].filter(isUndeleted).flatMap((stack) =>
     Object.values(stack.resources)
       .filter((one) => one.type === 'Custom::CDKBucketDeployment' && isUndeleted(one))
       .flatMap(({ logicalId, properties }) => {
@@ -111,13 +112,10 @@ function listDeployments(
           SourceMarkersConfig,
           Extract,
         } = properties;
-        const folder = dirname(resolve(stack.model.resources[logicalId]?.source.file ?? '.'));
+
         return toArray(properties['SourceObjectKeys']).flatMap((key, index): FileSource | [] => {
           const hash = /([\da-f]{64})\.zip$/.exec(String(key))?.[1];
-          // The assembly of a stage is inside the one with the assets.
-          const directory = [folder, dirname(folder)]
-            .map((one) => join(one, `asset.${hash}`))
-            .find(existsSync);
+          const directory = findAsset(stack.model.resources[logicalId]?.source.file, String(hash));
           if (directory === undefined || String(Extract) === 'false') {
             note(
               `${logicalId} uploads no files here: only a directory of the assembly can be its source`,
@@ -152,7 +150,7 @@ export function listSourceFiles(
   stateDir: string,
   note: (text: string) => void,
 ): readonly SourceFile[] {
-  const { directory, prefix, deployment: { excluded = [], included = [] } = {} } = source;
+  const { directory, prefix } = source;
   const shown = relative('.', directory) || '.';
   if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory())
     throw new SourceError(`${shown} does not exist. Build it first`);
@@ -178,9 +176,7 @@ export function listSourceFiles(
         visit(join(path, name), key ? `${key}/${name}` : name, [...parents, path]);
       return;
     }
-    const matches = (patterns: readonly string[]): boolean =>
-      patterns.some((one) => matchesGlob(one, key));
-    if (!stats.isFile() || (matches(excluded) && !matches(included))) return;
+    if (!stats.isFile() || isExcluded(source, key)) return;
     bytes += stats.size;
     if (files.push({ key: prefix + key, path, source }) > FILES_MAX || bytes > BYTES_MAX)
       throw new SourceError(
@@ -189,4 +185,32 @@ export function listSourceFiles(
   };
   visit(directory, '', []);
   return files;
+}
+
+export function findAsset(templateFile: string | undefined, name: string): string | undefined {
+  const folder = dirname(resolve(templateFile ?? '.'));
+  // The assembly of a stage is inside the one with the assets.
+  return [folder, dirname(folder)].map((one) => join(one, `asset.${name}`)).find(existsSync);
+}
+
+export function isExcluded({ deployment }: FileSource, path: string): boolean {
+  const matches = (patterns: readonly string[] = []): boolean =>
+    patterns.some((one) => matchesGlob(one, path));
+  return matches(deployment?.excluded) && !matches(deployment?.included);
+}
+
+export function readContent({ path, source: { deployment } }: SourceFile): Buffer {
+  const content = readFileSync(path);
+  const markers = Object.entries(deployment?.markers ?? {}).filter(([marker]) =>
+    content.includes(marker),
+  );
+  if (markers.length === 0) return content;
+  const encode = (value: string): string =>
+    deployment?.escapesJson ? JSON.stringify(value).slice(1, -1) : value;
+  return Buffer.from(
+    markers.reduce(
+      (text, [marker, value]) => text.replaceAll(marker, () => encode(String(value))),
+      content.toString(),
+    ),
+  );
 }

@@ -132,7 +132,10 @@ function listAssumptions(spec: WorkloadSpec, runtime = 'Docker'): readonly strin
     ...listSurroundingsAssumptions(spec),
     ...unread.map((field) => `Task definition field ${field} is ignored with ${runtime}`),
     ...containers.flatMap(({ name, unread: fields }) =>
-      fields.map((field) => `Field ${field} of container ${name} is ignored with ${runtime}`),
+      fields.map(
+        (field) =>
+          `Field ${field} of container ${name} is ${field === 'environmentFiles' ? 'not fully applied' : 'ignored'} with ${runtime}`,
+      ),
     ),
   ];
 }

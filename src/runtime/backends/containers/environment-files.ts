@@ -1,0 +1,159 @@
+// Reads the environment files that the stacks upload. They may hold production values, so a task has
+// only a reference to each variable, which is resolved like a secret.
+
+import { indexEndpoints, listPossibleHosts } from '../../../aws/ecs/index.ts';
+import type { ContainerDefinition, WorkloadSpec } from '../../../aws/task-runtime/index.ts';
+import { type EnvironmentKey, filterObjects } from '../../../base/common/index.ts';
+import {
+  existsSync,
+  join,
+  leadsOutside,
+  readFileSync,
+  realpathSync,
+  relative,
+  statSync,
+} from '../../../base/host/index.ts';
+import {
+  findAsset,
+  isExcluded,
+  listDeployments,
+  readContent,
+} from '../../backing/aws/file-sources.ts';
+import { createEcsContext, listAllStacks, type World } from '../../world/index.ts';
+import { notePassword } from './saved-output.ts';
+
+const BYTES_MAX = 1_000_000;
+const REFERENCE = /^(?<file>arn:[\w-]+:s3:::.+)#(?<name>[^#]+)$/;
+/** Another text before an equals sign can be a line of a private key, which must not be saved as a name. */
+const ASSIGNMENT = /^([A-Za-z_][\w.:-]{0,99})=(?!=$)(.+)$/;
+const AWS_LOGIN =
+  /^AWS_(PROFILE|ROLE_ARN|WEB_IDENTITY|CONTAINER_|BEARER_TOKEN|ENDPOINT_URL)|(AWS|S3|SES|SQS)\w*_(SECRET(_KEY)?|KEY(_ID)?|(SESSION|SECURITY)_TOKEN)$|SECRET_?ACCESS_?KEY|ACCESS_?KEY_?ID/i;
+const ACCESS_KEY = /\bA[KS]IA[A-Z\d]{16}\b/;
+
+export function parseFileReference(
+  valueFrom: string,
+): { readonly file: string; readonly name: string } | undefined {
+  const { file, name } = REFERENCE.exec(valueFrom)?.groups ?? {};
+  return file && name ? { file, name } : undefined;
+}
+
+/**
+ * As the ECS agent does, keeps quotation marks and spaces, and skips empty values.
+ *
+ * @see https://github.com/aws/amazon-ecs-agent/blob/master/agent/taskresource/envFiles/envfile.go
+ */
+export function parseEnvironmentFile(text: string): ReadonlyMap<string, string> {
+  return new Map(
+    text.split(/\r?\n/).flatMap((line) => {
+      const [, name, value] = ASSIGNMENT.exec(line) ?? [];
+      return name && value ? [[name, value] as const] : [];
+    }),
+  );
+}
+
+/** Lists a reference to each variable in the files of a container. The first file that has a name decides. */
+export function listFileVariables(
+  world: World,
+  { taskDefinition }: WorkloadSpec,
+  container: string,
+): { readonly variables: ContainerDefinition['secrets']; readonly isComplete: boolean } {
+  const files = Object.values(world.accounts)
+    .flatMap(({ ecs }) =>
+      filterObjects(ecs.taskDefinitions[taskDefinition]?.request['containerDefinitions']),
+    )
+    .flatMap((one) => (one['name'] === container ? filterObjects(one['environmentFiles']) : []))
+    .map(({ value }) => ({
+      arn: String(value),
+      values: readEnvironmentFile([world], String(value)),
+    }));
+  const references = new Map<string, string>();
+  for (const { arn, values } of files)
+    for (const name of values?.keys() ?? [])
+      if (!references.has(name)) references.set(name, `${arn}#${name}`);
+  const variables = [...references].map(([name, valueFrom]) => ({ name, valueFrom }));
+  return { variables, isComplete: files.length > 0 && files.every(({ values }) => values) };
+}
+
+/** Returns undefined unless the object is a file asset or part of a BucketDeployment. */
+function readEnvironmentFile(
+  worlds: readonly World[],
+  arn: string,
+): ReadonlyMap<string, string> | undefined {
+  const [, bucket, key = ''] = /:::([^/]+)\/(.+)/.exec(arn) ?? [];
+  const content = readDeployedObject(worlds, bucket, key) ?? readAsset(worlds, key);
+  // The decoder drops a byte order mark. ECS requires UTF-8, so another encoding stays unread.
+  return content && !content.includes(0)
+    ? parseEnvironmentFile(new TextDecoder().decode(content))
+    : undefined;
+}
+
+function readDeployedObject(
+  worlds: readonly World[],
+  bucket: string | undefined,
+  key: string,
+): Buffer | undefined {
+  for (const source of listDeployments(worlds, () => undefined).toReversed()) {
+    const inner = key.slice(source.prefix.length);
+    const path = join(source.directory, inner);
+    if (source.bucket !== bucket || !key.startsWith(source.prefix) || isExcluded(source, inner))
+      continue;
+    if (isSmallFile(path) && !leadsOutside(relative(realpathSync(source.root), realpathSync(path))))
+      return readContent({ key, path, source });
+  }
+  return undefined;
+}
+
+function readAsset(worlds: readonly World[], key: string): Buffer | undefined {
+  const [name] = /[\da-f]{64}(\.\w+)?$/.exec(key) ?? [];
+  if (name === undefined) return undefined;
+  const path = listAllStacks(worlds)
+    .flatMap(({ model }) => findAsset(Object.values(model.resources)[0]?.source.file, name) ?? [])
+    .find(isSmallFile);
+  return path === undefined ? undefined : readFileSync(path);
+}
+
+function isSmallFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile() && statSync(path).size <= BYTES_MAX;
+}
+
+/** Returns undefined for an AWS key, and for an address outside the stacks. */
+export function readFileVariable(
+  worlds: readonly World[],
+  file: string,
+  name: string,
+): string | undefined {
+  const value = readEnvironmentFile(worlds, file)?.get(name);
+  if (
+    value === undefined ||
+    AWS_LOGIN.test(name) ||
+    ACCESS_KEY.test(value) ||
+    namesOutsideHost(worlds, name, value)
+  )
+    return undefined;
+  // The name of a stack or a resource is no secret, and the result must be able to show it.
+  const isShown = listAllStacks(worlds).some(({ stackName, resources }) =>
+    [stackName, ...Object.values(resources).map(({ physicalId }) => physicalId)].some((one) =>
+      one?.includes(value),
+    ),
+  );
+  if (!isShown)
+    for (const form of [value, value.replace(/^["']|["']$/g, '')]) notePassword(worlds, form);
+  return value;
+}
+
+export function namesOutsideHost(worlds: readonly World[], name: string, value: string): boolean {
+  const hosts = listPossibleHosts(name, value);
+  if (hosts.length === 0) return false;
+  const indexes = worlds.flatMap((world) =>
+    (Object.keys(world.accounts) as EnvironmentKey[]).map((env) =>
+      indexEndpoints(createEcsContext(world, env)),
+    ),
+  );
+  // The emulator has a bucket with dots in its name, and a queue with this URL.
+  const isEmulated = listAllStacks(worlds).some(({ resources }) =>
+    Object.values(resources).some(
+      ({ type, physicalId }) => /^AWS::(S3|SQS|SNS|DynamoDB)::/.test(type) && physicalId === value,
+    ),
+  );
+  return !isEmulated && hosts.some((host) => indexes.every((index) => !index.has(host)));
+}

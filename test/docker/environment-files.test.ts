@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { buildTemplate, createDockerCli, KEEP_RUNNING } from './docker-cli.ts';
+import { image } from './images.ts';
+
+const [UPLOAD, ASSET] = ['a', 'b'].map((digit) => digit.repeat(64));
+const TOKEN = 'live-7f3a91c2';
+const FILE = `\uFEFFGREETING="hello"\r\nSIGNING=${TOKEN}\nBUCKET=<<marker>>\nSTATED=file\nTESTED=file\nGIVEN=file
+DATABASE_URL=postgres://shop:${TOKEN}@live.invalid/shop\nREDIS_PASSWORD=${TOKEN}\nAWS_SECRET_ACCESS_KEY=${TOKEN}\n`;
+const resources = `  Settings: { Type: AWS::S3::Bucket, Properties: { BucketName: shop-settings } }
+  Upload:
+    Type: Custom::CDKBucketDeployment
+    Properties: { ServiceToken: 'arn:aws:lambda:us-east-1:000000000000:function:upload', DestinationBucketName: !Ref Settings,
+      DestinationBucketKeyPrefix: web, SourceObjectKeys: [${UPLOAD}.zip], SourceMarkers: [{ '<<marker>>': !Ref Settings }] }`;
+const container = `Environment: [{ Name: STATED, Value: template }, { Name: REDIS_HOST, Value: cache.invalid }], EnvironmentFiles: [
+        { Type: s3, Value: !Sub '\${Settings.Arn}/web/prod.env' }, { Type: s3, Value: 'arn:aws:s3:::assets/${ASSET}.env' }]`;
+
+test('a container gets the files that its stack uploads, without what could reach a live system', async (t) => {
+  const cli = createDockerCli(t);
+  mkdirSync(join(cli.folder, `asset.${UPLOAD}`));
+  cli.write(`asset.${UPLOAD}/prod.env`, FILE);
+  cli.write(`asset.${ASSET}.env`, 'GREETING=second\nCOLOR=blue');
+  cli.write('overcast-cfn.yml', 'containers: { app: { environment: { TESTED: test } } }');
+  const deploy = async (script: string, secrets: object) => {
+    cli.write('web.yml', buildTemplate(script, { container, resources }));
+    cli.write('secrets.json', JSON.stringify(secrets));
+    return cli.json('deploy web.yml --runtime docker --no-predict --secrets-file secrets.json');
+  };
+  const readEnvironment = async () => (await cli.run('exec Web -- env')).stdout;
+  const sound = await image(t, KEEP_RUNNING);
+  const { code, result } = await deploy(sound, { GIVEN: 'option' });
+  assert.equal(code, 0, JSON.stringify(result.diagnosis));
+  const lines = (await readEnvironment()).split('\n');
+  for (const line of [
+    'GREETING="hello"',
+    'COLOR=blue',
+    'BUCKET=shop-settings',
+    'STATED=template',
+    'TESTED=test',
+    'GIVEN=option',
+  ])
+    assert.ok(lines.includes(line), `${line} in ${lines}`);
+  assert.deepEqual(
+    lines.filter((line) => line.includes(TOKEN)),
+    [`SIGNING=${TOKEN}`],
+  );
+  assert.match(
+    result.diagnosis.find((one) => one.code === 'VARIABLE-WITHHELD').title,
+    /DATABASE_URL, REDIS_PASSWORD, AWS_SECRET_ACCESS_KEY/,
+  );
+
+  await deploy(sound, { GIVEN: 'option', DATABASE_URL: 'sqlite:///test' });
+  assert.match(await readEnvironment(), /DATABASE_URL=sqlite/);
+
+  const crashed = await deploy(
+    await image(t, 'echo "Error: DATABASE_URL is not set for $SIGNING"; exit 1'),
+    {},
+  );
+  assert.equal(crashed.code, 5);
+  assert.match(crashed.result.setup.block, /DATABASE_URL/);
+  const saved = readdirSync(join(cli.folder, '.overcast-cfn'), {
+    recursive: true,
+    withFileTypes: true,
+  })
+    .filter((one) => one.isFile())
+    .map((one) => readFileSync(join(one.parentPath, one.name), 'utf8'));
+  assert.doesNotMatch(
+    JSON.stringify([result, crashed, saved]),
+    new RegExp(`${TOKEN}|live\\.invalid`),
+  );
+});
