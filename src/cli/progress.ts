@@ -1,4 +1,4 @@
-import type { EpochMs } from '../base/common/index.ts';
+import type { EpochMs, Note } from '../base/common/index.ts';
 import type { Progress } from '../features/index.ts';
 import {
   formatEventLine,
@@ -6,12 +6,14 @@ import {
   isMilestone,
   renderTreeFrame,
   sanitizeText,
+  truncateText,
 } from '../output/render/index.ts';
 import type { RunFlags } from './flags.ts';
 import { localizeCommands } from './invocation.ts';
 import { createLiveTree, type LiveTree } from './live-tree.ts';
 import { createSignalHandlers, type SignalPolicy } from './signals.ts';
 import { detectColorLevel, type Terminal } from './terminal.ts';
+import { createWaitLog } from './wait-log.ts';
 
 export type DisplayedProgress = Progress & Required<Omit<Progress, 'recorded' | 'step'>>;
 
@@ -22,17 +24,58 @@ export interface ProgressDisplay {
 }
 
 type ProgressMode = 'tree' | 'events' | 'errors' | 'none';
-type ProgressFlags = Pick<RunFlags, 'progress' | 'output' | 'quiet'>;
+type ProgressFlags = Pick<RunFlags, 'progress' | 'output' | 'quiet' | 'verbose'> & {
+  readonly follow?: boolean;
+  readonly watch?: boolean;
+  /** Set for a check, whose many simulations have no progress of use. A terminal shows its current step. */
+  readonly showsOnlySteps?: boolean;
+};
+
+const QUICK_CHECK_MS = 2_000;
 
 export function createProgressDisplay(
   terminal: Terminal,
   flags: ProgressFlags,
   policy: SignalPolicy,
 ): ProgressDisplay {
-  const mode = selectProgressMode(flags, terminal);
-  const tree = mode === 'tree' ? createLiveTree(terminal) : undefined;
+  const selected = selectProgressMode(flags, terminal);
+  const mode = flags.showsOnlySteps ? 'none' : selected;
+  const startMs = terminal.nowMs();
+  const tree = selected === 'tree' ? createLiveTree(terminal) : undefined;
   const printLine = (text: string) => printAbove(tree, terminal, `${text}\n`);
   const events = createEventPrinter(mode, flags, terminal);
+  const showsAll =
+    flags.verbose ||
+    flags.progress === 'events' ||
+    (flags.showsOnlySteps && !tree && flags.output.startsWith('json'));
+  const log = createWaitLog(
+    printLine,
+    terminal.nowMs,
+    mode === 'events' && !flags.follow && !flags.watch,
+  );
+  let status: readonly string[] = [];
+  let delayed: NodeJS.Timeout | undefined;
+  let frame = (): readonly string[] => [];
+  const paint = (): void => tree?.show(() => [...frame(), ...status]);
+  const note: Note = (given, kind) => {
+    const text = localizeCommands(given, terminal);
+    if (flags.quiet || (kind === 'detail' && !showsAll)) return;
+    const isWait = kind === 'wait' && !showsAll;
+    const wasShown = status.length > 0;
+    status = isWait
+      ? [truncateText(sanitizeText(text).replaceAll('\n', ' '), terminal.stderr.columns)]
+      : [];
+    if (isWait && flags.showsOnlySteps) {
+      // A simulation keeps the timer from firing, and a synthesis reports no further step.
+      const leftMs = startMs + QUICK_CHECK_MS - terminal.nowMs();
+      delayed ??= setTimeout(paint, Math.max(0, leftMs)).unref();
+      return leftMs > 0 ? undefined : paint();
+    }
+    if (isWait) return tree ? paint() : log.wait(text);
+    printLine(text);
+    log.touch();
+    if (wasShown && !flags.showsOnlySteps) paint();
+  };
   const signals = createSignalHandlers(terminal, printLine, () => tree?.end(), {
     ...policy,
     hidesCursor: tree !== undefined,
@@ -40,22 +83,22 @@ export function createProgressDisplay(
 
   return {
     progress: {
-      note: (text) => {
-        if (!flags.quiet) printLine(localizeCommands(text, terminal));
-      },
+      note,
+      step: note,
       // Events are masked on their way here, which is wasted if none is printed.
       ...((flags.output === 'jsonl' || mode === 'events' || mode === 'errors') && {
         recorded: events,
       }),
       view(snapshot) {
+        if (mode !== 'tree') return;
         const { stderr, env } = terminal;
-        tree?.show(() =>
+        frame = () =>
           renderTreeFrame(snapshot(), {
             width: stderr.columns,
-            height: Math.max(1, stderr.rows - 1),
+            height: Math.max(1, stderr.rows - 1 - status.length),
             color: detectColorLevel(stderr, env),
-          }),
-        );
+          });
+        paint();
       },
       output({ task, container, text }) {
         for (const line of sanitizeText(text).split('\n')) {
@@ -66,6 +109,8 @@ export function createProgressDisplay(
     },
     end() {
       signals.end();
+      log.end();
+      clearTimeout(delayed);
       tree?.end();
     },
   };
@@ -93,7 +138,7 @@ function printAbove(tree: LiveTree | undefined, { stderr }: Terminal, text: stri
 /** Writes events as JSON lines to stdout and as text to stderr, depending on the flags. */
 function createEventPrinter(
   mode: ProgressMode,
-  { output, progress }: ProgressFlags,
+  { output, progress, verbose, follow }: ProgressFlags,
   { stdout, stderr, env }: Terminal,
 ): NonNullable<Progress['recorded']> {
   const color = detectColorLevel(stderr, env);
@@ -104,7 +149,8 @@ function createEventPrinter(
       sinceMs ??= event.atMs;
       if (output === 'jsonl') stdout.write(`${JSON.stringify(event)}\n`);
       if (mode !== 'events' && !(mode === 'errors' && isFailureEvent(event))) continue;
-      if (isShort && !isMilestone(event)) continue;
+      // Notes report the changes of containers, and the result has their failures. It never comes while services are followed.
+      if (isShort && !((verbose || follow) && isMilestone(event))) continue;
       const line = formatEventLine(event, { sinceMs, color, namesStacks });
       if (line !== undefined) stderr.write(`${line}\n`);
     }

@@ -20,21 +20,25 @@ export async function runCheck(
     '--assembly': given.assembly,
   }))
     rejectCombination({ [option]: value, 'several templates': otherTemplates[0] });
-  // A simulation ends too soon for progress to be of use.
-  const isQuiet = given.progress === 'auto' && given.runtime === 'simulation';
-  const flags: CheckFlags = isQuiet ? { ...given, progress: 'none' } : given;
+  const flags = {
+    ...given,
+    showsOnlySteps: given.progress === 'auto' && given.runtime === 'simulation',
+  };
   const request: CheckRequest = {
     ...toCheckRequest(directory, flags),
     ...toTypedOptions(given),
     command: context.argv,
     ...(otherTemplates.length > 0 && { otherTemplates }),
     ...(flags.output === 'text' && { quotesSources: true }),
-    ...(isQuiet && isText(flags) && !flags.verbose && { step: () => undefined }),
   };
   if (flags.init) {
     const { stdout, stderr } = context.terminal;
     const note = createNotePrinter(flags, context.terminal, '');
-    const file = await (await context.loadApp()).initProject({ ...request, note });
+    const file = await (await context.loadApp()).initProject({
+      ...request,
+      note,
+      ...(!flags.verbose && { step: () => undefined }),
+    });
     (isText(flags) ? stdout : stderr).write(`Wrote ${sanitizeText(file)}\n`);
     return;
   }

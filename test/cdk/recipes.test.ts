@@ -1,8 +1,10 @@
 /** Applies the printed CDK code to apps, which must then compile, synthesize and stabilize. */
+
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { grantCalls } from '../../src/analysis/cdk-advice/call-grants.ts';
 import { ChangeWriter } from '../../src/analysis/cdk-advice/change-writer.ts';
 import { CONNECTABLE_CLASSES } from '../../src/analysis/cdk-advice/construct-members.ts';
 import { findGrantable } from '../../src/analysis/cdk-advice/edits.ts';
@@ -13,7 +15,7 @@ import { runDeploy } from '../../src/features/stacks/deploy.ts';
 import { readConstructClasses } from '../../src/input/assembly/index.ts';
 import { formatFix, omitRepeatedCode } from '../../src/output/render/fix-text.ts';
 import type { FindingResult } from '../../src/output/result/index.ts';
-import { type Language, type PastedChange, writeStatements } from './app-source.ts';
+import { create, type Language, type PastedChange, writeStatements } from './app-source.ts';
 import { GENERATED_CONSTRUCTS, MISTAKES, type Mistake, SERVER } from './mistakes.ts';
 import { type App, type Synthesize, startToolchain, type Toolchain } from './toolchains.ts';
 
@@ -57,6 +59,77 @@ function writeReferences(language: Language, assembly: string) {
   return { paths, statements };
 }
 
+/** A resource, its props, the props of its `Cfn` construct, and an action for each way to grant it. */
+const GRANTED = [
+  ['cognito.UserPool', '', '', 'cognito-idp:ListUsers'],
+  ['dynamodb.Table', '', undefined, 'dynamodb:GetItem dynamodb:PutItem dynamodb:UpdateTable'],
+  ['kinesis.Stream', '', '', 'kinesis:PutRecord'],
+  ['kms.Key', '', '', 'kms:Decrypt'],
+  [
+    's3.Bucket',
+    '',
+    '',
+    's3:GetObject s3:PutObject s3:PutObjectAcl s3:DeleteObject s3:PutBucketCORS',
+  ],
+  [
+    'secretsmanager.Secret',
+    '',
+    '',
+    'secretsmanager:GetSecretValue secretsmanager:UpdateSecret secretsmanager:TagResource',
+  ],
+  ['sns.Topic', '', '', 'sns:Publish sns:Subscribe'],
+  ['sqs.Queue', '', '', 'sqs:ReceiveMessage sqs:SendMessage sqs:PurgeQueue sqs:TagQueue'],
+  [
+    'ssm.StringParameter',
+    "stringValue: 'x'",
+    "type: 'String', value: 'x'",
+    'ssm:GetParameter ssm:PutParameter ssm:DeleteParameter',
+  ],
+].flatMap(([type, props, lowProps, actions], at) =>
+  [
+    create(`cdk.aws_${type}`, `High${at}`, props),
+    ...(lowProps === undefined
+      ? []
+      : [create(`cdk.aws_${type.replace(/\.(String)?/, '.Cfn')}`, `Low${at}`, lowProps)]),
+  ].map((step) => ({ step, actions: actions.split(' ') })),
+);
+
+function writeGranted(language: Language) {
+  const key =
+    language === 'python'
+      ? 'partition_key={"name": "id", "type": TYPE}'
+      : "partitionKey: { name: 'id', type: TYPE }";
+  const table = {
+    kind: 'properties',
+    constructPath: 'Shop/High1',
+    code: key.replace('TYPE', 'cdk.aws_dynamodb.AttributeType.STRING'),
+  };
+  return writeStatements(
+    language,
+    [
+      create('iam.Role', 'Caller', 'assumedBy: new iam.AccountRootPrincipal()'),
+      ...GRANTED.map(({ step }) => step),
+    ],
+    [table],
+  );
+}
+
+function writeGrants(language: Language, assembly: string) {
+  const stack = { stackName: 'Shop', body: readTemplate(assembly), paths: new Map() };
+  const tree = new ConstructTree(
+    [stack],
+    readConstructClasses(join(assembly, 'Shop.template.json')),
+    language,
+  );
+  const find = (path: string) => tree.resources.find(({ owner }) => owner === path).logicalId;
+  const grants = GRANTED.flatMap(({ step, actions }) =>
+    actions.map((action) => ({ action, resource: find(step.path) })),
+  );
+  const changes = grantCalls(tree, stack, { role: find('Shop/Caller'), grants });
+  assert.equal(changes.length, grants.length);
+  return changes.map(({ code }) => code);
+}
+
 function readTemplate(assembly: string) {
   return JSON.parse(readFileSync(join(assembly, 'Shop.template.json'), 'utf8'));
 }
@@ -89,7 +162,12 @@ for (const language of ['typescript', 'python'] as const) {
     describe('before the fix', () => {
       before(() => {
         const apps = mistakes.map(([name, mistake]) => [name, writeApp(language, mistake)]);
-        const all = { ...Object.fromEntries(apps), generated: toApp(generated), ...TYPE_CHECKS };
+        const all = {
+          ...Object.fromEntries(apps),
+          generated: toApp(generated),
+          granted: toApp(writeGranted(language)),
+          ...TYPE_CHECKS,
+        };
         synthesize = toolchain.compile(all);
       });
 
@@ -117,6 +195,11 @@ for (const language of ['typescript', 'python'] as const) {
         assert.match(references.statements.join('\n'), /\bweb\.cluster\.vpc\.node\.path/);
       });
 
+      test('each denied call gets a grant', async () => {
+        const grants = writeGrants(language, await synthesize('granted'));
+        fixedApps.set('granted', toApp([...writeGranted(language), ...grants]));
+      });
+
       if (language === 'typescript') {
         test('each class that stands for its security group has connections', () =>
           assert.doesNotReject(synthesize('connectable')));
@@ -139,6 +222,9 @@ for (const language of ['typescript', 'python'] as const) {
           for (const recipe of recipes.get(name) ?? []) proven.add(recipe);
         });
       }
+
+      test('each grant uses only members that the library has', () =>
+        assert.doesNotReject(synthesize('granted')));
 
       test('the verified kinds are those whose code stabilized an app', () => {
         assert.deepEqual([...proven].sort(), [...VERIFIED_RECIPES].sort());

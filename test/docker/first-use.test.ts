@@ -101,7 +101,7 @@ test('the guide to a first project leads to a passing test', async (t) => {
   assert.ok(!passed.text.includes(PASSWORD));
 });
 
-test('a sound application of five stacks takes 40 rows, and an edit repeats nothing', async (t) => {
+test('a sound application of five stacks takes 25 rows, an edit 15, and a crash 30', async (t) => {
   const files = generateFiles(PROJECT);
   const names = ['jobs', 'events', 'alerts'];
   const imports = names.map((name) => `  ${name}: { Value: { "Fn::ImportValue": ${name} } }\n`);
@@ -117,19 +117,25 @@ test('a sound application of five stacks takes 40 rows, and an edit repeats noth
   const deploy = 'overcast-cfn deploy web.yml --runtime docker --invent';
   const { code, text } = await run(deploy, { watches: true });
   assert.equal(code, 0, text);
-  assert.match(text, /^Open .*^STABLE {2}alerts, events, jobs, data$.*5 stacks: 5 stable/ms);
-  assert.equal(text.match(/:jobs-Topic/g)?.length, 1);
-  assert.ok(text.trimEnd().split('\n').length <= 40, text);
+  const assertRows = (printed: string, limit: number) => {
+    t.diagnostic(printed);
+    assert.ok(printed.trimEnd().split('\n').length <= limit, printed);
+  };
+  assert.match(text, /^Service +Web .*^Database +Database .*^Open .*^STABLE {2}5 stacks/ms);
+  assert.equal(text.match(/STABLE|On AWS:/g)?.length, 2);
+  assertRows(text, 25);
 
-  const rebuilt = await run(`echo >>app.py\n${deploy}`);
-  assert.doesNotMatch(rebuilt.text, /Outputs|_IN_PROGRESS|TASK-NOT-RUN|requests \(no changes/);
+  const rebuilt = await run(`echo >>app.py\n${deploy}`, { watches: true });
+  assert.doesNotMatch(rebuilt.text, /Outputs|_IN_PROGRESS|TASK-NOT-RUN|Also deploying|assumed/);
   assert.match(rebuilt.text, /^Open /m);
+  assertRows(rebuilt.text, 15);
 
-  writeFiles(folder, { 'web.yml': `${web.replace('"false"', 'never')}  Added: { Value: new }\n` });
-  const updated = await run(`${deploy} --progress events`);
-  assert.match(updated.text, /has started 1 tasks.*^Outputs\n {2}Added {2}new\nDatabases/ms);
-  const outputsOnly = await run(`sed -i 's/Value: new/Value: newer/' web.yml\n${deploy}`);
-  assert.match(outputsOnly.text, /^Outputs\n {2}Added {2}newer\nDatabases/m);
+  const crashed = await run(`echo 'import absent' >app.py\n${deploy}`, { watches: true });
+  assert.match(crashed.text, /^FAILED {2}web {2}The new version failed/m);
+  assertRows(crashed.text, 30);
+
+  writeFiles(folder, { 'app.py': files['app.py'], 'web.yml': web.replace('"false"', 'never') });
+  assert.match((await run(`${deploy} --progress events`)).text, /has started 1 tasks/);
   assert.match((await run(`${deploy} --verbose`)).text, /^ {2}jobs +arn:/m);
 });
 

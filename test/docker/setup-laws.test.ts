@@ -135,7 +135,7 @@ for (const seed of listSeeds(TRAPS.length)) {
     if (trap === 'failing migration')
       cli.write(project.migration === 'tool' ? 'manage.py' : 'migrate.py', 'open("/seed.csv")\n');
     const rate = ({ code, text, page }) =>
-      [text.includes('Running the test'), page !== '', code === 0].lastIndexOf(true);
+      [/the test (passed|failed|exited)/.test(text), page !== '', code === 0].lastIndexOf(true);
     const followed: string[] = [];
     let run = await deploy();
     while (/overcast-cfn\.yml:\n\n|^\s*overcast-cfn deploy .*--assume-existing/m.test(run.text)) {

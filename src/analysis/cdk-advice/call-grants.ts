@@ -41,7 +41,11 @@ export function grantCalls(
       grant.resource === undefined ? undefined : tree.findByName(stack, grant.resource);
     return grantCall(tree, role, grant, target) ?? [];
   });
-  return changes.filter((one) => one === changes.find(({ code }) => code === one.code));
+  const distinct = changes.filter((one) => one === changes.find(({ code }) => code === one.code));
+  // The trial has granted every call.
+  return changes.length === grants.length
+    ? distinct
+    : distinct.map((one) => ({ ...one, recipeVerified: false }));
 }
 
 function grantCall(
@@ -85,6 +89,8 @@ function formatArn(
     return `cdk.Fn.sub(${toLiteral(text)})`;
   }
   const member = ARN_MEMBERS[action.split(':')[0] ?? '']?.[Number(tree.isLowLevel(target))];
-  const own = `${writer.refer(target.owner)}.${member}`;
+  const own = member
+    ? `${writer.refer(target.owner)}.${member}`
+    : `cdk.Token.asString(${writer.referToResource(target)}.getAtt('Arn'))`;
   return part === '' ? own : `cdk.Fn.join('', [${own}, ${toLiteral(part)}])`;
 }

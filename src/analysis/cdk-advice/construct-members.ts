@@ -100,6 +100,7 @@ export function isCreatedByApp(tree: ConstructTree, path: string): boolean {
 
 /** By service, the member that returns the ARN of a construct, and that of its `Cfn` construct. */
 export const ARN_MEMBERS: { readonly [service: string]: readonly [string, string] } = {
+  'cognito-idp': ['userPoolArn', 'attrArn'],
   dynamodb: ['tableArn', 'attrArn'],
   elasticfilesystem: ['fileSystemArn', 'attrArn'],
   kms: ['keyArn', 'attrArn'],

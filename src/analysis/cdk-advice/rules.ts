@@ -264,10 +264,13 @@ function routeThroughNat({ tree, resource }: Problem): readonly CdkChange[] {
     if (![...groups.values()].includes(type))
       groups.set(groups.has(type) ? `Nat${type}` : type, type);
   }
-  const configuration = [...groups].map(
-    ([name, type]) =>
-      `\n  { name: ${toLiteral(name)}, subnetType: ec2.SubnetType.${SUBNET_TYPES[type]} },`,
-  );
+  // A subnet that the app adds by itself belongs to no group.
+  const configuration = [...groups]
+    .filter(([, type]) => Object.hasOwn(SUBNET_TYPES, type))
+    .map(
+      ([name, type]) =>
+        `\n  { name: ${toLiteral(name)}, subnetType: ec2.SubnetType.${SUBNET_TYPES[type]} },`,
+    );
   const writer = new ChangeWriter(tree);
   const subnet = subnets.find(({ path }) => getParent(path) === getParent(resource.path));
   const move = (type: string, path: Path) =>

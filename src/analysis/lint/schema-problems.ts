@@ -7,6 +7,7 @@ import {
   summarizeViolation,
   VALUE_KEYWORDS,
 } from '../../cloudformation/properties/index.ts';
+import type { TypeFacts } from '../../cloudformation/schemas/index.ts';
 import type { LintResource } from './check-resources.ts';
 import { toPropertyPath } from './problems.ts';
 import type { LintProblem } from './rule.ts';
@@ -33,6 +34,7 @@ export function toSchemaProblem(
   violation: SchemaViolation,
   schemas: readonly JsonObject[],
   severity: 'error' | 'warning' = 'error',
+  facts?: TypeFacts,
 ): LintProblem {
   const { isUnconfirmed } = violation;
   const message =
@@ -56,7 +58,7 @@ export function toSchemaProblem(
     path: missing === undefined ? path : [...path, missing],
     ...(violation.keyword === 'additionalProperties' && { key: violation.keyword }),
     title: `${logicalId} (${type})${pointer === '' ? '' : `, ${pointer}`}: ${summarizeViolation(violation) ?? problem}`,
-    hint: `${isUnconfirmed ? caveat : ''}${suggestCorrection(violation, schemas, properties)}`,
+    hint: `${isUnconfirmed ? caveat : ''}${suggestCorrection(violation, schemas, properties, facts)}`,
   };
 }
 

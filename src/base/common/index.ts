@@ -245,4 +245,4 @@ export {
 export { scaleTimeout } from './timeout-factor.ts';
 export type { UserErrorCode, UserErrorDetails } from './user-error.ts';
 export { computeEditDistance, isMisspelling, suggestName, UserError } from './user-error.ts';
-export { REMINDER_MS, reportWait, SILENT_WAIT_MS } from './waits.ts';
+export { type Note, type NoteKind, REMINDER_MS, reportWait, SILENT_WAIT_MS } from './waits.ts';

@@ -6,7 +6,15 @@ import { SECOND_MS } from './time.ts';
 export const SILENT_WAIT_MS = 8 * SECOND_MS;
 export const REMINDER_MS = 30 * SECOND_MS;
 
-type Note = (text: string) => void;
+/**
+ * A note without a kind reports a change.
+ *
+ * - `wait`: what the command is doing now. The next one replaces it.
+ * - `setting`: a fact that holds for later deployments too.
+ * - `detail`: shown only on request.
+ */
+export type NoteKind = 'wait' | 'setting' | 'detail';
+export type Note = (text: string, kind?: NoteKind) => void;
 
 const waitsByNote = new WeakMap<Note, object[]>();
 
@@ -27,7 +35,7 @@ export async function reportWait<T>(
   const schedule = (delayMs: number): NodeJS.Timeout =>
     setTimeout(() => {
       const isLatest = waits.at(-1) === work;
-      if (isLatest) note(`Waiting for ${subject}`);
+      if (isLatest) note(`Waiting for ${subject}`, 'wait');
       timer = schedule(isLatest ? REMINDER_MS : SILENT_WAIT_MS);
     }, delayMs).unref();
   let timer = schedule(SILENT_WAIT_MS);

@@ -8,6 +8,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  type Path,
   suggestName,
 } from '../../base/common/index.ts';
 import type { TypeFacts } from '../schemas/index.ts';
@@ -35,6 +36,7 @@ export const VALUE_KEYWORDS: ReadonlySet<string> = new Set([
   'multipleOf',
 ]);
 const MAX_LISTED = 12;
+const PLACES_SEARCHED_MAX = 500;
 
 /** For these keywords, AWS's message names only the keyword. */
 const VALUE_PROBLEMS: { readonly [keyword: string]: string } = {
@@ -99,7 +101,7 @@ export function describeViolations(
   return {
     kind,
     path,
-    hint: suggestCorrection(first, findViolatedSchemas(facts, first), properties),
+    hint: suggestCorrection(first, findViolatedSchemas(facts, first), properties, facts),
     ...(problem && { summary: `${path.join('/') || 'Properties'}: ${problem}` }),
   };
 }
@@ -114,6 +116,7 @@ export function suggestCorrection(
   violation: SchemaViolation,
   schemas: readonly JsonObject[],
   properties: JsonObject,
+  facts?: TypeFacts,
 ): string {
   const { keyword, path, newerThan } = violation;
   if (newerThan !== undefined) {
@@ -128,7 +131,7 @@ export function suggestCorrection(
     case 'additionalProperties':
       return path.length === 1 && RESOURCE_ATTRIBUTES.has(String(path[0]))
         ? `${path[0]} is a resource attribute, not a property. Move it to the same level as Properties.`
-        : suggestKey(String(path.at(-1)), schemas);
+        : suggestKey(path, schemas, facts);
     case 'type':
       return suggestConversion(violation, schemas);
     case 'enum': {
@@ -161,12 +164,44 @@ function suggestAlternatives(schemas: readonly JsonObject[]): string | undefined
   return any.length > 1 ? `Specify at least one of ${any.join(', ')}.` : undefined;
 }
 
-function suggestKey(key: string, schemas: readonly JsonObject[]): string {
+function suggestKey(
+  path: Path,
+  schemas: readonly JsonObject[],
+  facts: TypeFacts | undefined,
+): string {
+  const key = String(path.at(-1));
   const known = schemas.flatMap(listPropertyNames);
   const closest = suggestName(key, known);
   if (closest !== undefined) return formatMeantName(closest);
+  const places = facts ? listOtherPlaces(facts, path) : [];
+  if (places.length > 0)
+    return `${key} belongs under ${places.join(' or ')}. Move it there, or remove it.`;
   if (known.length === 0) return `No properties are allowed here. Remove ${key}.`;
   return `Remove ${key}, or use ${formatValues(key, known)}.`;
+}
+
+/** Lists the places nearest to an unknown property at which the type has one of that name. */
+function listOtherPlaces(facts: TypeFacts, path: Path): readonly string[] {
+  const own = path.slice(0, -1).filter((step) => typeof step === 'string');
+  const found: { readonly name: string; readonly distance: number }[] = [];
+  const queue: Path[] = [[]];
+  for (const at of queue) {
+    const inner = findPropertySchemas(facts, [...at, 0]).length > 0 ? [...at, 0] : at;
+    const names = new Set(findPropertySchemas(facts, inner).flatMap(listPropertyNames));
+    const steps = at.filter((step) => typeof step === 'string');
+    const shared = [...steps, ''].findIndex((step, index) => step !== own[index]);
+    if (names.has(String(path.at(-1))))
+      found.push({
+        name: steps.join('/') || 'Properties',
+        distance: steps.length + own.length - 2 * shared,
+      });
+    // Some schemas are recursive.
+    if (queue.length < PLACES_SEARCHED_MAX)
+      queue.push(...[...names].map((name) => [...inner, name]));
+  }
+  const least = Math.min(...found.map(({ distance }) => distance));
+  const nearest = found.filter(({ distance }) => distance === least);
+  return least > 0 && nearest.length <= 2 ? nearest.map(({ name }) => name) : [];
 }
 
 function suggestConversion(

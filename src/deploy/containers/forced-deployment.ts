@@ -30,7 +30,7 @@ import type { Finding } from '../../base/findings/index.ts';
 import type { SoundVersion } from '../../runtime/containers/index.ts';
 import { createEcsContext, getAccount, type World } from '../../runtime/world/index.ts';
 import { diagnoseLocalProblems, diagnoseOutage, diagnoseRejection } from '../outcomes/findings.ts';
-import { findActiveService, type StackService } from '../outcomes/stack-services.ts';
+import { findActiveService, nameService, type StackService } from '../outcomes/stack-services.ts';
 import { describePlanChanges } from './outdated-findings.ts';
 import { findSuccessor, type OutdatedService } from './outdated-services.ts';
 import {
@@ -72,7 +72,9 @@ export async function forceDeployment(
   const ecs = createEcs(createEcsContext(world, toEnvironmentKey(stack.place)));
   const task = prepareTaskStart(world, service);
   if (task === undefined) return undefined;
-  note?.(`Forcing a new deployment of ${logicalId}, because ${describePlanChanges(service)}`);
+  note?.(
+    `Forcing a new deployment of ${nameService(service)}, because ${describePlanChanges(service)}`,
+  );
   const deployment = beginDeployment(world, service);
   if (deployment instanceof EcsException) {
     const cause = { reason: deployment.message, source: 'handler' } as const;
@@ -94,7 +96,10 @@ export async function forceDeployment(
   if (judged === undefined || judged.end === 'cut-off') return undefined;
   if (['working', 'idle'].includes(judged.judgment)) return void deployment.complete?.();
   const failure = describeFailure(world, ecs, judged, task, deployment);
-  note?.(`The new version of ${logicalId} failed. Returning to the previous one`);
+  note?.(
+    `The new version of ${nameService(service)} failed. Returning to the previous one`,
+    'wait',
+  );
   deployment.rollBack();
   return { ...failure, isLocal: judged.judgment === 'open' };
 }

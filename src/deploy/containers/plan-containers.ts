@@ -36,7 +36,7 @@ export async function useLocalImages(
     const alike = names.filter((name) => identifyImage(name) === identifyImage(one.image));
     const local = isOpen(one) && (alike.find((name) => name === one.image) ?? alike[0]);
     if (!local) return one;
-    request.note?.(`Using the local image ${local}`);
+    request.note?.(`Using the local image ${local}`, 'setting');
     return { ...one, local };
   };
   return targets.map((target) =>

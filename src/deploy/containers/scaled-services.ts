@@ -14,6 +14,7 @@ import { createEcsContext, getContainerSettings, type World } from '../../runtim
 import {
   findActiveService,
   listStackServices,
+  nameService,
   type StackService,
 } from '../outcomes/stack-services.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
@@ -36,8 +37,7 @@ function listScaleNames(world: World, service: StackService): readonly string[] 
     ...containers.flatMap(({ name }) =>
       listContainerKeys({ stackName, service: logicalId, container: name }),
     ),
-    logicalId,
-    `${stackName}/${logicalId}`,
+    ...[logicalId, nameService(service)].flatMap((name) => [name, `${stackName}/${name}`]),
   ];
 }
 

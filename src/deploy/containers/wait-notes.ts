@@ -11,9 +11,9 @@ import {
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { buildListenerResults } from '../../output/result/index.ts';
 import { getsRequests } from '../../runtime/containers/state.ts';
-import { getAccount, type World } from '../../runtime/world/index.ts';
+import { findStackResource, getAccount, type World } from '../../runtime/world/index.ts';
 import { listLocalSites, toSiteUrl } from '../outcomes/local-listeners.ts';
-import { listStackServices } from '../outcomes/stack-services.ts';
+import { listStackServices, nameService } from '../outcomes/stack-services.ts';
 import { createSlowStepNotes } from './slow-steps.ts';
 import type { StackWaiter } from './stack-waiter.ts';
 import { describeUnhealthy, getAllowedMs, readStartSigns } from './start-signs.ts';
@@ -42,7 +42,8 @@ export function createWaitNotes({ world, stack, note, flush, isCutOff }: StackWa
     // A task of an earlier command can turn out to have stopped.
     const current = isCutOff() ? [] : describeUrls(world, stack, ids);
     for (const text of texts) {
-      if (current.includes(text)) note?.(text);
+      // The result has the other URLs.
+      if (current.includes(text)) note?.(text, text === current[0] ? 'setting' : 'detail');
       else printed.delete(text);
     }
   };
@@ -109,7 +110,7 @@ function describeUrls(world: World, stack: Stack, ids: ReadonlySet<string>): rea
     ...answering.flatMap((loadBalancer) =>
       (buildListenerResults([loadBalancer], {}).listeners ?? []).map(
         ({ port, url }) =>
-          `${loadBalancer.noun ?? 'Load balancer'} ${loadBalancer.name} answers at ${url} (port ${port} on AWS)`,
+          `${loadBalancer.noun ?? 'Load balancer'} ${nameResource(world, loadBalancer.resources[0]) ?? loadBalancer.name} answers at ${url} (port ${port} on AWS)`,
       ),
     ),
   ];
@@ -127,7 +128,7 @@ function describeUnhealthyTasks(
     if (!service || phase !== 'running' || startedAtMs === null) return [];
     if (lateStart === undefined) return [];
     const seconds = Math.round(lateStart.allowedMs / SECOND_MS);
-    return `A task of service ${service.name} is not healthy after ${seconds} s, when ECS would stop it. It keeps running for a while, to measure how long it needs`;
+    return `A task of service ${nameResource(world, task.service) ?? service.name} is not healthy after ${seconds} s, when ECS would stop it. It keeps running for a while, to measure how long it needs`;
   });
 }
 
@@ -144,9 +145,9 @@ function listProblems(
     Object.values(tasks).flatMap((task) => {
       const { spec, because, containers } = task;
       if (spec.owner !== service.arn || task.wasFoundStopped) return [];
-      const { logicalId } = service;
+      const name = nameService(service);
       if (because?.kind === 'essential-exited') {
-        const exit = `${logicalId}: container ${because.container} exited with code ${because.exitCode}`;
+        const exit = `${name}: container ${because.container} exited with code ${because.exitCode}`;
         const lines = containers[because.container]?.logTail ?? [];
         const error = lines[findErrorLines(lines)[0] ?? lines.length - 1];
         return [[exit, error ? `${exit}: ${error.trim()}` : exit] as const];
@@ -157,8 +158,13 @@ function listProblems(
       const isCurrent = isStarting || (because === null && hasPassed);
       const signs = isCurrent ? readStartSigns(task, world.nowMs) : undefined;
       if (!signs?.failing || (!signs.failing.cause && signs.ageMs < SILENCE_MS)) return [];
-      const text = `${logicalId}: ${describeUnhealthy(signs, getAllowedMs(world, service, task))}`;
+      const text = `${name}: ${describeUnhealthy(signs, getAllowedMs(world, service, task))}`;
       return [[`${service.arn} ${signs.failing.summary} ${reminder}`, text] as const];
     }),
   );
+}
+
+function nameResource(world: World, id: string | null | undefined): string | undefined {
+  const found = findStackResource(world, ({ physicalId }) => physicalId === id);
+  return found && nameService({ stack: found.stack, logicalId: found.resource.logicalId });
 }

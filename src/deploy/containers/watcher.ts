@@ -1,6 +1,7 @@
 // The loop that every route runs until its services are judged.
 
 import { type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
+import { nameService } from '../outcomes/stack-services.ts';
 import type { JudgedService, ServiceWatch } from './service-watch.ts';
 import type { StackWaiter } from './stack-waiter.ts';
 import { formatSeconds } from './start-signs.ts';
@@ -117,6 +118,14 @@ function offerSkip(
         release
           ? `Watching the replacement containers ${length}`
           : `${text}. Watching its containers ${length} (Ctrl-C ends the wait, and --no-predict skips it)`,
+        'detail',
+      );
+      const names = all.flatMap((one) =>
+        one.judgment === 'waiting' ? nameService(one.service) : [],
+      );
+      note?.(
+        `Watching ${names.join(', ')} for a crash for ${formatSeconds(wait.untilMs - world.nowMs)} (Ctrl-C skips it)`,
+        release && 'wait',
       );
       release ??= control.allowSkip();
       announcedFailures = failures;

@@ -150,7 +150,7 @@ export function createStackWaiter(
       return blocks;
     },
     isCurrent: () => inbox.isEmpty,
-    note: (text) => progress.note?.(text),
+    note: (text, kind) => progress.note?.(text, kind),
     until: (isOver, pollMs = POLL_MS) =>
       loop.until({
         ...subject,

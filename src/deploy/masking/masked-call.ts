@@ -66,7 +66,12 @@ function createFinder(
 function maskProgress(request: Progress, find: () => Secrets): Progress {
   const { note, recorded, view } = request;
   return {
-    ...(note && { note: (text) => request.note?.(maskData(text, find())) }),
+    ...(note && {
+      note(text, kind) {
+        const masked = maskData(text, find());
+        return kind && request.step ? request.step(masked, kind) : request.note?.(masked);
+      },
+    }),
     ...(recorded && {
       recorded: (events, ...rest) => request.recorded?.(maskData(events, find()), ...rest),
     }),

@@ -8,6 +8,7 @@ import {
   toEnvironmentKey,
 } from '../../base/common/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
+import { getResourceName } from '../../output/render/index.ts';
 import type { ContainerTask } from '../../runtime/containers/index.ts';
 import { getServicePath } from '../../runtime/loop/known-images.ts';
 import type { World } from '../../runtime/world/index.ts';
@@ -84,4 +85,12 @@ export function findServiceTask(
   return Object.values(docker[toEnvironmentKey(stack.place)]?.tasks ?? {}).findLast(
     ({ spec, phase }) => spec.owner === arn && phase !== 'ending',
   );
+}
+
+/** Returns the name that the user wrote, which for a CDK app is the path of the construct. */
+export function nameService({
+  stack,
+  logicalId,
+}: Pick<StackService, 'stack' | 'logicalId'>): string {
+  return getResourceName(stack.model.resources[logicalId] ?? { logicalId });
 }

@@ -1,4 +1,5 @@
 import { devNull } from 'node:os';
+import type { Note } from '../../base/common/index.ts';
 import { join, noteSecrets } from '../../base/host/index.ts';
 import { type CheckRequest, type Outcome, omitProgress } from '../../deploy/requests/index.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
@@ -167,10 +168,10 @@ export async function checkProject(
 }
 
 /** Every account would repeat the notes about the command's options. */
-function createUniqueNotes({ note }: CheckRequest): (text: string) => void {
+function createUniqueNotes({ note }: CheckRequest): Note {
   const seen = new Set<string>();
-  return (text) => {
-    if (!seen.has(text)) note?.(text);
+  return (text, kind) => {
+    if (!seen.has(text)) note?.(text, kind);
     seen.add(text);
   };
 }

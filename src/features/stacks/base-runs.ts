@@ -265,7 +265,10 @@ function toBaseRequest({ request, head, baseOptions }: Comparison): ResolvedDepl
     omitGivenImages(request, head.stacks),
     'interruptible',
   );
-  const progress: Progress = { note: (text) => note?.(`base: ${text}`), ...(view && { view }) };
+  const progress: Progress = {
+    note: (text, kind) => note?.(`base: ${text}`, kind),
+    ...(view && { view }),
+  };
   return {
     ...shared,
     ...(usesContainers(request) && progress),

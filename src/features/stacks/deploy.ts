@@ -1,3 +1,4 @@
+import type { Note } from '../../base/common/index.ts';
 import { validateBuildDirectories } from '../../deploy/containers/container-plan.ts';
 import { concludeChecklist } from '../../deploy/documents/checklist.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
@@ -32,6 +33,7 @@ import { validateOptions } from './deploy-options.ts';
 import { hadPlaceholders } from './deploy-runtime.ts';
 import { deployTargets } from './deploy-targets.ts';
 import { seedAndPlan } from './plan-deployment.ts';
+import { trackRepeats } from './repeats.ts';
 import type { SourcedTargets } from './saved-builds.ts';
 
 export async function runDeploy(
@@ -97,9 +99,10 @@ export async function deployOnce(
       const stacks = locateTargets(named, tx.worlds, request);
       const invent = request.invent || stacks.some((one) => hadPlaceholders(tx, one));
       const known = collectSensitiveValues({ ...request, invent }, stacks);
+      const repeats = trackRepeats(tx, request, stacks);
       const context = {
         tx,
-        request,
+        request: { ...request, note: repeats.note },
         scenario,
         known,
         defaultRuntime: 'simulation',
@@ -111,7 +114,9 @@ export async function deployOnce(
       const all = await addLocalNeeds(context, stacks, opened?.local);
       const sourced = await recallSources(context, all, synthesized);
       const targets = await addRegistryProfiles(sourced.context, sourced.targets);
-      const { result, ...outcome } = await deployTargets(sourced.context, targets, notes.runtime);
+      const { result, ...outcome } = repeats.mark(
+        await deployTargets(sourced.context, targets, notes.runtime),
+      );
       const inventions = [...result.inventions, ...(known.invented?.values() ?? [])];
       const ended = { ...outcome, result: { ...omitAddedStacks(result, stacks, all), inventions } };
       const undeclared = Object.keys(request.parameterOverrides).filter(
@@ -160,20 +165,22 @@ async function addRegistryProfiles(
 
 /** Holds notes back so that the line naming the runtime is printed first. */
 function bufferNotes(request: ResolvedDeploy, runtimeReason?: string) {
-  const { note, step = note } = request;
-  let waiting: string[] | undefined = [];
+  const { note } = request;
+  let waiting: Parameters<Note>[] | undefined = [];
   const end = () => {
     const messages = waiting ?? [];
     waiting = undefined;
-    for (const text of messages) note?.(text);
+    for (const message of messages) note?.(...message);
   };
   return {
-    note: (text: string) => {
-      if (waiting === undefined) note?.(text);
-      else waiting.push(text);
+    note: (...message: Parameters<Note>) => {
+      if (waiting === undefined) note?.(...message);
+      else waiting.push(message);
     },
     runtime({ kind, why }: RuntimeChoice) {
-      if (runsStage(request, 'runtime-note')) step?.(`runtime: ${kind} (${runtimeReason ?? why})`);
+      const isKnown = request.runtime === 'docker' || runsStage(request, 'skipped-stacks');
+      if (runsStage(request, 'runtime-note'))
+        note?.(`runtime: ${kind} (${runtimeReason ?? why})`, isKnown ? 'detail' : undefined);
       end();
     },
     end,

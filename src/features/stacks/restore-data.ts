@@ -13,6 +13,7 @@ import {
 } from '../../deploy/workspace/data-volumes.ts';
 import { runTransaction, type Transaction } from '../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
+import { getResourceName } from '../../output/render/index.ts';
 import type { LocalVolume } from '../../output/result/index.ts';
 import {
   assignVolume,
@@ -27,6 +28,8 @@ import { isUndeleted, listAllStacks, type World } from '../../runtime/world/inde
 interface Receiver {
   readonly resource: ResourceReference;
   readonly logicalId: string;
+  /** What a user can call it. */
+  readonly names: readonly string[];
   readonly rootName: string;
   /** `<stack>/<logical ID>`. */
   readonly label: string;
@@ -96,7 +99,7 @@ function selectReceiver(
           own.filter(({ logicalId }) => logicalId === volume.logicalId),
           own.filter((one) => !wasNeighbor(worlds, volume, one)),
         ]
-      : [all.filter(({ logicalId, label }) => name === logicalId || name === label)];
+      : [all.filter(({ names }) => names.includes(name))];
   const [receiver] = choices.find(({ length }) => length === 1) ?? [];
   if (receiver !== undefined) return receiver;
   const isRefused = name !== undefined && choices.flat().length === 0;
@@ -142,7 +145,7 @@ function listReceivers(
   const store = mergeAccounts({ world, worlds }, env).account.other;
   return listAllStacks(worlds)
     .filter((stack) => isUndeleted(stack) && toEnvironmentKey(stack.place) === env)
-    .flatMap(({ stackName, rootId, resources }) =>
+    .flatMap(({ stackName, rootId, resources, model }) =>
       Object.values(resources)
         .filter(isUndeleted)
         .map(({ type, physicalId, logicalId }) => ({
@@ -150,6 +153,9 @@ function listReceivers(
           logicalId,
           rootName: rootId?.split('/')[1] ?? stackName,
           label: `${stackName}/${logicalId}`,
+          names: [logicalId, getResourceName(model.resources[logicalId] ?? { logicalId })].flatMap(
+            (name) => [name, `${stackName}/${name}`],
+          ),
         })),
     )
     .filter(({ resource }) => resource.id !== '' && canReceive(store, resource, record));

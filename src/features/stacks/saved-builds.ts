@@ -77,6 +77,7 @@ export async function restoreBuildOptions(
   for (const one of usable)
     request.note?.(
       `Using ${one.option === 'builds' ? '--build' : '--dockerfile'} ${one.key}=${locate(one)} from an earlier deployment`,
+      'setting',
     );
   const merged = {
     ...request,

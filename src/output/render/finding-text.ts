@@ -1,4 +1,4 @@
-import type { EvidenceResult, FindingResult, ProjectSources } from '../result/index.ts';
+import type { EvidenceResult, FindingResult } from '../result/index.ts';
 import { omitResourceStep } from './constructs.ts';
 import { omitDiffContext } from './diff-text.ts';
 import { findErrorEvidence } from './error-evidence.ts';
@@ -6,19 +6,12 @@ import { locateFinding, omitSynthesizedDiff, toLine } from './finding-location.t
 import { type FixText, formatFix, omitRepeatedCode } from './fix-text.ts';
 import { formatOrigins } from './origin-text.ts';
 import type { Paint } from './paint.ts';
-import type { RenderContext } from './render-context.ts';
+import { describeOtherPlaces, describePlace, groupProblems, type Problem } from './problems.ts';
+import type { RenderContext, TextOptions } from './render-context.ts';
 import { formatSeverityCounts, groupBySeverity, isProminent } from './severities.ts';
 import { formatCause, formatSourceLocation, renderSourceLine } from './source-text.ts';
-import { joinToWidth, sanitizeText, wrapText } from './text.ts';
+import { joinToWidth, sanitizeText, truncateText, wrapText } from './text.ts';
 import { formatRemarks } from './verdict-text.ts';
-
-interface FindingOptions {
-  readonly sources?: ProjectSources | undefined;
-  /** Set if no heading says which stack the finding belongs to. */
-  readonly namesStack?: boolean;
-  /** Where equal findings are. */
-  readonly otherPlaces?: readonly string[];
-}
 
 const HELP = 'help:';
 const BRIEF_ERRORS = 10;
@@ -37,26 +30,55 @@ const SOURCE_LABELS: { readonly [Source in EvidenceResult['source']]: string } =
 };
 
 /**
- * Renders about one screen of findings, errors first. Notes apply to many valid templates, so most
+ * Renders about one screen of problems, errors first, and gives each further one a line. Notes apply to many valid templates, so most
  * are only counted unless the output is verbose. What a change introduces precedes the rest, and is never cut.
+ *
+ * @param isOwn - Selects the problems to render by their first finding
  */
-export function renderFindings(findings: readonly FindingResult[], page: RenderContext): string[] {
-  const [errors, warnings, notes] = groupBySeverity(findings);
+export function renderFindings(
+  findings: readonly FindingResult[],
+  page: RenderContext,
+  isOwn: (finding: FindingResult) => boolean = () => true,
+): string[] {
+  const isShown = (one: FindingResult): boolean => page.verbose || isProminent(one);
+  const [errors = [], warnings = [], notes = []] = groupBySeverity(findings.filter(isShown)).map(
+    (group) => groupProblems(group, page.verbose).filter(([first]) => isOwn(first)),
+  );
   if (page.verbose) return renderList([...errors, ...warnings, ...notes], page);
-  const limit = (group: readonly FindingResult[], count: number) =>
-    group.filter(({ introduced }, index) => introduced || index < count);
-  const kept = [
-    ...limit(errors, BRIEF_ERRORS),
-    ...limit(warnings, BRIEF_WARNINGS),
-    ...notes.filter(isProminent),
-  ];
-  const shown = [...kept.filter((one) => one.introduced), ...kept.filter((one) => !one.introduced)];
+  const limit = (group: readonly Problem[], count: number): readonly Problem[] =>
+    group
+      .filter(([{ repeated }]) => !repeated)
+      .filter(([{ introduced }], index) => introduced || index < count);
+  const kept = [...limit(errors, BRIEF_ERRORS), ...limit(warnings, BRIEF_WARNINGS), ...notes];
   return [
-    ...renderList(shown, page),
+    ...renderList(
+      kept.toSorted(([a], [b]) => Number(!a.introduced) - Number(!b.introduced)),
+      page,
+    ),
+    ...[...errors, ...warnings].flatMap((one) =>
+      kept.includes(one) ? [] : summarizeProblem(one, page),
+    ),
     ...renderOmitted(
-      findings.filter((one) => !kept.includes(one)),
+      findings.filter((one) => isOwn(one) && !isShown(one)),
       page.paint,
       page.width,
+    ),
+  ];
+}
+
+/** Gives a problem one line, and one more if it has other places. */
+export function summarizeProblem(
+  problem: Problem,
+  { sources, width }: Pick<TextOptions, 'sources' | 'width'>,
+  indent = 0,
+): string[] {
+  const [first] = problem;
+  const head = `${first.severity}[${first.code}] ${describePlace(first, sources)}: `;
+  const [line = ''] = wrapText(`${head}${first.title}`, indent, undefined);
+  return [
+    truncateText(line, Math.max(width ?? line.length, head.length + 3)),
+    ...describeOtherPlaces(problem, sources).flatMap((text) =>
+      wrapText(text, indent + 2, width, 2),
     ),
   ];
 }
@@ -76,10 +98,11 @@ export function renderOmitted(
   return counts === undefined ? [] : [paint.faint(`Not shown    ${counts} (--verbose)`)];
 }
 
-function renderList(findings: readonly FindingResult[], page: RenderContext): string[] {
-  return omitRepeatedCode(findings).flatMap((finding) => {
+function renderList(problems: readonly Problem[], page: RenderContext): string[] {
+  return omitRepeatedCode(problems.map(([first]) => first)).flatMap((finding, index) => {
     page.printed.add(finding.title);
-    return ['', ...renderFinding(shortenPaths(finding, page), page)];
+    const others = problems[index]?.slice(1).map((one) => shortenPaths(one, page)) ?? [];
+    return ['', ...renderProblem([shortenPaths(finding, page), ...others], page)];
   });
 }
 
@@ -108,12 +131,10 @@ function shortenPaths(finding: FindingResult, { shortenPaths }: RenderContext): 
   };
 }
 
-/** Renders one finding as every command prints it: what is wrong, the user's line, and what to do. */
-export function renderFinding(
-  finding: FindingResult,
-  page: RenderContext,
-  { sources = page.sources, namesStack, otherPlaces = [] }: FindingOptions = {},
-): string[] {
+/** Renders one problem as every command prints it: what is wrong, the user's line, and what to do. */
+export function renderProblem(problem: Problem, page: RenderContext): string[] {
+  const [finding] = problem;
+  const { sources, namesStack } = page;
   const { severity, code, title, stackName, constructPath, logicalId } = finding;
   const { paint, width } = page;
   page.printed.add(title);
@@ -138,7 +159,7 @@ export function renderFinding(
   const remarks = [
     formatCause(finding, at),
     own && at && toLine(own) !== toLine(at) && `This change affects ${toLine(own)}`,
-    otherPlaces.length > 0 && `Also in ${otherPlaces.join(', ')}`,
+    ...describeOtherPlaces(problem, sources),
   ];
   return [
     paint.strong(`${color(label)}${first.slice(label.length)}`),
@@ -156,7 +177,11 @@ export function renderFinding(
 
 /** Renders the evidence, the hint, and the fix. */
 function renderAdvice(finding: FindingResult, page: RenderContext): string[] {
-  const restsOn = formatOrigins(finding);
+  // A value that another stack really provides is in no doubt.
+  const origins = (finding.restsOn ?? []).filter(
+    ({ kind, input }) => page.verbose || kind !== 'given' || !['export', 'output'].includes(input),
+  );
+  const restsOn = formatOrigins({ ...finding, restsOn: origins });
   const docs = finding.docs === undefined ? [] : [`  ${page.paint.faint(finding.docs)}`];
   return [
     ...(finding.code === 'TEST-FAILED'
@@ -196,18 +221,22 @@ export function omitRepeatedTitle({ title, hint }: FindingResult): string | unde
 
 function selectFixLines(
   { language, lines }: FixText,
-  omits: RenderContext['omits'],
+  { omits, fixes, verbose }: RenderContext,
 ): readonly string[] {
+  const text = lines.join('\n');
+  if (!verbose && lines.length > 1 && fixes.has(text)) return ['(the change is shown above)'];
+  fixes.add(text);
   if (language !== 'diff' || lines.length === 0) return lines;
   if (omits.includes('diff')) return ['(--verbose shows the change)'];
   return omits.includes('diff-context') ? omitDiffContext(lines) : lines;
 }
 
-function renderFix(finding: FindingResult, { paint, width, omits }: RenderContext): string[] {
+function renderFix(finding: FindingResult, page: RenderContext): string[] {
+  const { paint, width } = page;
   const fix = formatFix(finding);
   if (fix === undefined) return [];
   const [first = '', ...more] = wrapText(fix.text, 4, width);
-  const lines = selectFixLines(fix, omits).map((line) => {
+  const lines = selectFixLines(fix, page).map((line) => {
     const text = `    ${line}`.trimEnd();
     if (fix.language !== 'diff')
       return /^(\/\/|#)/.test(line) ? paint.faint(text) : paint.good(text);

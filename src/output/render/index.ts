@@ -6,6 +6,7 @@ export { formatBrief } from './brief/format.ts';
 export { renderChanges } from './changes-text.ts';
 export { renderCheck } from './check/format.ts';
 export { COLUMNS, type Column } from './columns.ts';
+export { getResourceName } from './constructs.ts';
 export { renderDeletion } from './deletion-text.ts';
 export { renderDoctorChecks } from './doctor-text.ts';
 export { formatEditorFinding, formatEditorVerdict } from './editor-text.ts';
@@ -19,6 +20,6 @@ export { REPORTS, renderGithubAnnotations, renderMarkdownReport } from './report
 export { renderProblems, renderResult } from './result-text.ts';
 export { renderSetupStep } from './setup-text.ts';
 export { isSuppressible } from './suppression-text.ts';
-export { pluralize, sanitizeText, wrapText } from './text.ts';
+export { pluralize, sanitizeText, truncateText, wrapText } from './text.ts';
 export { formatElapsed, formatShortDuration } from './time-text.ts';
 export { renderTreeFrame } from './tree-frame.ts';

@@ -39,6 +39,10 @@ export interface RenderContext {
   readonly paint: Paint;
   /** Text printed so far. A failure reason often recurs as an event and as evidence. */
   readonly printed: Set<string>;
+  /** The diffs and the code printed so far. */
+  readonly fixes: Set<string>;
+  /** Set if no heading says which stack a finding belongs to. */
+  readonly namesStack?: boolean;
   /** Construct names by logical ID, for a CDK stack. */
   readonly constructNames?: ReadonlyMap<string, string>;
   /** Removes the stack's own name from construct paths. */
@@ -55,6 +59,7 @@ export function createRenderContext(options: TextOptions, startedAt: string | nu
     sources: options.sources,
     paint: createPaint(options.color),
     printed: new Set(),
+    fixes: new Set(),
     shortenPaths: (text) => text,
     elapsed(at) {
       const since = startedAt === null ? Number.NaN : Date.parse(at) - Date.parse(startedAt);

@@ -3,10 +3,10 @@ import type { FindingResult, ResultDocument, ServiceResult, StackResult } from '
 import { getCombinedVerdict } from '../result/index.ts';
 import { renderListeners, renderOutputs, renderUrls } from './address-text.ts';
 import { formatAppRunnerSummary } from './apprunner-text.ts';
-import { isUneventful, omitRepetitions } from './brief-stacks.ts';
 import { renderLimits } from './check/limits.ts';
-import { createPathShortener, listConstructNames, omitResourceStep } from './constructs.ts';
+import { createPathShortener, listConstructNames } from './constructs.ts';
 import { renderDatabases, renderInbox } from './database-text.ts';
+import { explainsFailure, renderFailure } from './failure-text.ts';
 import { renderFindings } from './finding-text.ts';
 import { renderFirstCreation } from './first-creation.ts';
 import { renderFooter } from './footer-text.ts';
@@ -21,18 +21,17 @@ import {
 } from './prediction-text.ts';
 import { createRenderContext, type RenderContext, type TextOptions } from './render-context.ts';
 import { listUnassignedFindings } from './reports/outline.ts';
+import { isContainerRun, renderRun } from './run/format.ts';
 import { fitScreen, SCREEN_ROWS } from './screen.ts';
 import { formatServiceSummary, isServiceUnstable, renderService } from './service-text.ts';
 import { renderSetupStep } from './setup-text.ts';
 import { renderSignIn } from './sign-in-text.ts';
 import { omitSimulatedIds } from './simulated-ids.ts';
 import { describeSkippedStacks } from './skipped-stacks.ts';
-import { formatSourceLocation } from './source-text.ts';
 import { renderStoppedTasks } from './stopped-tasks.ts';
-import { describeSuppression } from './suppression-text.ts';
+import { renderSuppression } from './suppression-text.ts';
 import { fitColumns, joinToWidth, pluralize, sanitizeText, wrapText } from './text.ts';
 import {
-  colorStackVerdict,
   explainVerdict,
   formatStackHeading,
   formatTotals,
@@ -43,13 +42,11 @@ import {
 
 const BRIEF_SERVICES_IN_FULL = 2;
 const BRIEF_SERVICES = 8;
-const BRIEF_REASON_LINES = 2;
-/** These findings only say that something failed, and leave the cause to the failure reason. */
-const GENERIC_CODES = ['RESOURCE-FAILED', 'SERVICE-NOT-STABLE'];
 
 /** Renders the problems, the state of the services, what was not checked, the next step, and last the verdict. */
 export function renderResult(document: ResultDocument, options: TextOptions): string {
-  const result = options.verbose ? document : omitRepetitions(omitSimulatedIds(document));
+  if (!options.verbose && isContainerRun(document)) return renderRun(document, options);
+  const result = options.verbose ? document : omitSimulatedIds(document);
   const { fragment } = result;
   return fitScreen(result, options, (fitted) =>
     fragment
@@ -67,7 +64,10 @@ function renderLines(result: ResultDocument, options: TextOptions): string[] {
   const lines = [
     ...(result.verdict === 'stable' ? urls : []),
     ...joinBlocks([
-      ...renderStacks(ordered, result, options),
+      ...ordered.map((stack) => [
+        ...(needsTotals(result) ? renderHeading(stack, result, options) : []),
+        ...renderStack(stack, result, options),
+      ]),
       ...renderSkippedStacks(result, options),
     ]),
     ...(result.verdict === 'stable' ? [] : urls),
@@ -78,27 +78,6 @@ function renderLines(result: ResultDocument, options: TextOptions): string[] {
     ...renderSetupStep(result.setup, options.width),
   ];
   return [...lines, '', ...renderVerdict(result, options, lines.length >= SCREEN_ROWS)];
-}
-
-/** Stacks that have nothing to show share a line. */
-function renderStacks(
-  stacks: readonly StackResult[],
-  result: ResultDocument,
-  options: TextOptions,
-): string[][] {
-  const parts = stacks.map((stack) => ({ stack, body: renderStack(stack, result, options) }));
-  if (!needsTotals(result)) return parts.map(({ body }) => body);
-  const quiet = parts.filter(
-    ({ stack, body }) => !options.verbose && isUneventful(stack, result, body),
-  );
-  const shared = quiet.length > 1 ? quiet : [];
-  const blocks = parts
-    .filter((part) => !shared.includes(part))
-    .map(({ stack, body }) => [...renderHeading(stack, result, options), ...body]);
-  if (shared[0] === undefined) return blocks;
-  const verdict = colorStackVerdict(shared[0].stack, createPaint(options.color));
-  const names = shared.map(({ stack }) => stack.stackName).join(', ');
-  return [...blocks, joinToWidth([verdict, ...wrapText(names, 0, options.width)], options.width)];
 }
 
 /** After a long result of several stacks, it also says where the first error is. */
@@ -184,14 +163,6 @@ function renderSkippedStacks(result: ResultDocument, { color, width }: TextOptio
   });
 }
 
-/** The code is never wrapped, so that it can be copied. */
-export function renderSuppression(result: ResultDocument, { color, width }: TextOptions): string[] {
-  const advice = describeSuppression(result);
-  if (advice === undefined) return [];
-  const lines = joinToWidth([...wrapText(advice.lead, 0, width), advice.code], width);
-  return ['', ...lines.map((line) => createPaint(color).faint(line))];
-}
-
 /** Separates multiline blocks with a blank line. */
 function joinBlocks(blocks: readonly (readonly string[])[]): string[] {
   return blocks.flatMap((lines, index) => {
@@ -235,7 +206,10 @@ function renderOutcome(
   const findings = shown.filter(({ stackName }) => stackName === stack.stackName);
   // This comes first, so that no finding repeats the reason as evidence.
   const failure = renderFailure(stack, result.stacks, findings, page);
-  return [...renderFindings(findings, page), ...failure];
+  const assigned = shown.filter((one) =>
+    result.stacks.some(({ stackName }) => stackName === one.stackName),
+  );
+  return [...renderFindings(assigned, page, (one) => findings.includes(one)), ...failure];
 }
 
 function renderStack(
@@ -257,91 +231,6 @@ function renderStack(
     ...renderSignIn(stack, result.stacks, page),
     ...(page.verbose ? renderResources(stack, page) : []),
   ];
-}
-
-function renderFailure(
-  stack: StackResult,
-  all: readonly StackResult[],
-  findings: readonly FindingResult[],
-  page: RenderContext,
-): string[] {
-  const { failure } = stack;
-  if (failure === null) return [];
-  const parent = all.find(({ stackId }) => stackId !== null && stackId === stack.parent);
-  if (parent?.failure?.reason === failure.reason) {
-    page.printed.add(sanitizeText(failure.reason)); // Already printed for the parent stack.
-    return [];
-  }
-  // The findings cover both a rejection and a validation run.
-  const isRejected = stack.verdict === 'invalid';
-  if (isRejected && findings.some(({ title }) => title === failure.reason)) return [];
-  if (!isRejected && stack.operation === null) return [];
-  page.printed.add(sanitizeText(failure.reason));
-  const hasLocation = findings.some(({ where }) => where !== null);
-  const then = failure.then === null ? [] : [`The rollback also failed: ${failure.then}`];
-  page.printed.add(sanitizeText(failure.then ?? ''));
-  const id = extractName(failure.logicalId);
-  // A construct path includes the nested stacks, and is shorter than their logical IDs.
-  const origin = all.find(
-    (other) =>
-      other.failure?.reason === failure.reason &&
-      other.resources.some(({ logicalId, constructPath }) => logicalId === id && constructPath),
-  );
-  return [
-    '',
-    origin === undefined || id === failure.logicalId
-      ? formatFailureHeading(stack, failure.logicalId, hasLocation, page)
-      : formatFailureHeading(origin, id, true, page),
-    ...renderReason(failure.reason, findings, page),
-    ...then.flatMap((text) => wrapText(text, 2, page.width)),
-  ];
-}
-
-function explainsFailure({ severity, code }: FindingResult): boolean {
-  return severity === 'error' && !GENERIC_CODES.includes(code);
-}
-
-/** A terminal gets only the start of a long reason that a finding explains. */
-function renderReason(
-  reason: string,
-  findings: readonly FindingResult[],
-  { width, verbose }: RenderContext,
-): string[] {
-  const lines = wrapText(reason, 2, width);
-  const isWhole = verbose || width === undefined || !findings.some(explainsFailure);
-  if (isWhole || lines.length <= BRIEF_REASON_LINES) return lines;
-  const more = ' … (--verbose)';
-  const shown = lines.slice(0, BRIEF_REASON_LINES);
-  const last = (shown.pop() ?? '').slice(0, width - more.length).trimEnd();
-  return [...shown, `${last}${more}`];
-}
-
-/** For example, `Service  AWS::ECS::Service  CREATE_FAILED at 00:15.0`. */
-function formatFailureHeading(
-  stack: StackResult,
-  id: string,
-  hasLocation: boolean,
-  page: RenderContext,
-): string {
-  const { paint } = page;
-  if (id === '<stack>') return paint.strong('Stack failure');
-  const resource = stack.resources.find(({ logicalId }) => logicalId === id);
-  const failed = stack.events.find(
-    ({ logicalId, status }) => logicalId === id && status.endsWith('FAILED'),
-  );
-  const source = (resource?.constructPath ? resource.appSource : resource?.source) ?? null;
-  for (const name of [id, resource?.constructPath]) if (name) page.printed.add(name);
-  const parts = [
-    paint.strong(sanitizeText(omitResourceStep(page.shortenPaths(resource?.constructPath ?? id)))),
-    resource?.type,
-    failed && `${paint.bad(failed.status)} at ${page.elapsed(failed.at)}`,
-    hasLocation || source === null ? undefined : formatSourceLocation(source),
-    resource?.constructPath && page.verbose ? id : undefined,
-  ];
-  return joinToWidth(
-    parts.filter((part) => part !== undefined),
-    page.width,
-  ).join('\n');
 }
 
 /** A failing stack shows its unstable services in detail, starting with the one that failed. */
@@ -390,7 +279,7 @@ function renderServices(
     ...((isFailing || hasFindings) && !isExplained && shown.length > 0 ? [''] : []),
     ...shown.map(
       (service) =>
-        `${isFailing ? '' : '  '}${formatServiceSummary(service, isSuspect(service), page, isExplained || (stack.urls !== undefined && !isFailing))}`,
+        `${isFailing ? '' : '  '}${formatServiceSummary(service, isSuspect(service), page, isExplained)}`,
     ),
     ...(omitted > 0 ? [`  and ${pluralize(omitted, 'more service')} (--verbose)`] : []),
   ];

@@ -8,7 +8,6 @@ import { isProminent } from './severities.ts';
 /** In a standard terminal, the first line of a longer result has scrolled out of view. */
 export const SCREEN_ROWS = 25;
 const SOUND_ROWS = 12;
-const RUNNING_ROWS = 16;
 
 /** Omits the least useful details until the result fits, and then restores those that have room. */
 export function fitScreen<Options extends TextOptions>(
@@ -29,10 +28,8 @@ export function fitScreen<Options extends TextOptions>(
     Math.ceil(stripVTControlCharacters(line).length / (options.width ?? 1)) || 1;
   const fits = (omits: Parameters<typeof render>[0]): boolean =>
     room === undefined || render(omits).reduce((sum, line) => sum + countRows(line), 0) <= room;
-  // The line of a running service has its ports.
-  const details = DETAILS.filter((one) => room !== RUNNING_ROWS || one !== 'services');
-  let omits = details.slice(0, 0);
-  while (omits.length < details.length && !fits(omits)) omits = details.slice(0, omits.length + 1);
+  let omits = DETAILS.slice(0, 0);
+  while (omits.length < DETAILS.length && !fits(omits)) omits = DETAILS.slice(0, omits.length + 1);
   for (const detail of omits.toReversed()) {
     const others = omits.filter((one) => one !== detail);
     if (fits(others)) omits = others;
@@ -42,14 +39,13 @@ export function fitScreen<Options extends TextOptions>(
 
 /** A log has no limit. What AWS reported cannot be simulated again, so all of it stays too. */
 function findRoom(
-  { diagnosis, runtime, verdict, fragment, stacks }: ResultDocument,
+  { diagnosis, runtime, verdict, fragment }: ResultDocument,
   { verbose, width }: TextOptions,
 ): number | undefined {
   if (verbose || width === undefined || (runtime.kind === 'aws' && !fragment)) return undefined;
   const { length } = diagnosis.filter(isProminent);
   if (length === 1) return SCREEN_ROWS;
-  if (length > 0 || verdict !== 'stable') return undefined;
-  if (runtime.kind === 'simulation') return SOUND_ROWS;
-  // Without a URL, the assumptions say why there is none.
-  return stacks.some(({ urls }) => urls) ? RUNNING_ROWS : undefined;
+  return length === 0 && verdict === 'stable' && runtime.kind === 'simulation'
+    ? SOUND_ROWS
+    : undefined;
 }

@@ -105,7 +105,7 @@ function countRestartingTasks({ tasks, at, runningCount }: ServiceResult): numbe
 
 const ADDRESSES_SHOWN = 3;
 
-function listAddresses({ tasks }: ServiceResult): readonly string[] {
+export function listAddresses({ tasks }: ServiceResult): readonly string[] {
   const all = tasks
     .filter(({ lastStatus }) => lastStatus === 'RUNNING')
     .flatMap(({ containers }) => containers.flatMap(({ networkBindings = [] }) => networkBindings))

@@ -1,5 +1,8 @@
 import type { FindingResult, ResultDocument } from '../result/index.ts';
 import { isFailingWarning } from '../result/index.ts';
+import { createPaint } from './paint.ts';
+import type { TextOptions } from './render-context.ts';
+import { joinToWidth, wrapText } from './text.ts';
 
 /** `Metadata` does not remove these warnings. */
 const UNSUPPRESSIBLE = ['SUPPRESSION-INVALID', 'SERVICE-NOT-CHECKED'];
@@ -77,4 +80,12 @@ function formatMetadataCall(code: string, language: FindingResult['appLanguage']
     go: `AddMetadata(jsii.String("overcast-cfn"), &map[string]any{"ignore": &[]any{jsii.String("${code}")}})`,
   };
   return calls[language ?? ''] ?? `addMetadata('overcast-cfn', { ignore: ['${code}'] })`;
+}
+
+/** The code is never wrapped, so that it can be copied. */
+export function renderSuppression(result: ResultDocument, { color, width }: TextOptions): string[] {
+  const advice = describeSuppression(result);
+  if (advice === undefined) return [];
+  const lines = joinToWidth([...wrapText(advice.lead, 0, width), advice.code], width);
+  return ['', ...lines.map((line) => createPaint(color).faint(line))];
 }

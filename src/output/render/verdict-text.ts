@@ -130,7 +130,11 @@ const FALLBACKS = {
 } as const;
 
 /** Returns what qualifies the verdict of some stacks, such as `2 warnings`. */
-export function listCaveats(stacks: readonly StackResult[], result: ResultDocument): string[] {
+export function listCaveats(
+  stacks: readonly StackResult[],
+  result: ResultDocument,
+  conditions = summarizeConditions(stacks, result),
+): string[] {
   const { fallback } = result.runtime;
   const isSimulated =
     result.runtime.kind === 'simulation' &&
@@ -155,7 +159,7 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
   return [
     ...(isHeadline ? summarizeCause(result) : []),
     ...(result.project ? summarizeFirstCreation(stacks, result) : []),
-    ...summarizeConditions(stacks, result),
+    ...conditions,
     ...(environment ? [environment] : []),
     ...(result.interrupted ? ['interrupted'] : []),
     ...(isHeadline && result.test ? [`the test ${result.test.reason ?? 'passed'}`] : []),
@@ -177,7 +181,7 @@ export function listCaveats(stacks: readonly StackResult[], result: ResultDocume
 }
 
 /** Says what a stable verdict depends on. */
-function summarizeConditions(
+export function summarizeConditions(
   stacks: readonly StackResult[],
   { diagnosis }: ResultDocument,
 ): string[] {
@@ -384,7 +388,7 @@ export function toWords(verdict: string): string {
   return verdict.replace('-', ' ');
 }
 
-function summarizeStack(stack: StackResult, result: ResultDocument): string {
+export function summarizeStack(stack: StackResult, result: ResultDocument): string {
   const { runtime, diagnosis } = result;
   const { status, operation, verdict } = stack;
   if (stack.serviceDeployment) return sanitizeText(stack.serviceDeployment.summary);
@@ -408,7 +412,7 @@ function summarizeStack(stack: StackResult, result: ResultDocument): string {
   return `${sanitizeText(status)}${after} (${describeRuntime({ ...runtime, kind })})`;
 }
 
-function describeRuntime({ kind, timing, cluster }: RuntimeSummary): string {
+export function describeRuntime({ kind, timing, cluster }: RuntimeSummary): string {
   if (kind === 'aws') return 'on AWS';
   const name = { simulation: 'simulated', docker: 'Docker', kubernetes: 'Kubernetes' }[kind];
   const where = cluster ? sanitizeText(`${name} ${cluster.context}/${cluster.namespace}`) : name;

@@ -26,6 +26,8 @@ export interface ResultDocument {
   readonly assumptions: readonly string[];
   /** The first of the `assumptions`, which name one thing that must exist or work, if any. */
   readonly decisiveAssumptions?: readonly DecisiveAssumption[];
+  /** Those of the `assumptions` that no earlier deployment of the stacks in containers has made. Absent in the first. */
+  readonly newAssumptions?: readonly string[];
   /** What was not checked in the AWS account. Present with `--from-aws` or its saved facts. */
   readonly uncheckedFacts?: readonly UncheckedFact[];
   /** What the run checked. Present if stacks were deployed and the verdict is `stable`. */
@@ -544,6 +546,8 @@ export interface FindingResult extends FindingDescription {
   readonly environments?: readonly string[];
   /** Set with a base: true if the change causes the finding, and false if the base has it too. */
   readonly introduced?: boolean;
+  /** Set on a warning or note that the previous deployment in containers had too. */
+  readonly repeated?: true;
   /** The reason of the entry under `accept` that keeps the finding from failing the check. */
   readonly accepted?: string;
   /** With `check --base`: the changed lines that cause the finding. A whole file has a `status`. */

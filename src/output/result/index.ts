@@ -83,7 +83,7 @@ export type {
   TestResult,
   UrlResult,
 } from './document.ts';
-export { formatParameterOverrides } from './document.ts';
+export { type DatabaseResult, formatParameterOverrides } from './document.ts';
 export {
   applyFailurePolicy,
   areTolerated,

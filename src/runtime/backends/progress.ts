@@ -1,11 +1,12 @@
+import type { NoteKind } from '../../base/common/index.ts';
 import type { RecordedEvent, ServiceView } from '../../base/events/index.ts';
 
 /** Callbacks that report on a running command. */
 export interface Progress {
   /** Receives messages that are not part of the result, such as a wait for the lock. */
-  note?(text: string): void;
-  /** @internal Replaces `note` for the messages that only say which step is running. */
-  step?(text: string): void;
+  note?(text: string, /** @internal */ kind?: NoteKind): void;
+  /** @internal Replaces `note` for the messages that have a kind. */
+  step?(text: string, kind: NoteKind): void;
   /** Receives new events in order. `isOfMany` is true if the command has several stacks. */
   recorded?(events: readonly RecordedEvent[], isOfMany: boolean, hasContainers?: boolean): void;
   /** Called after new events, with a function that returns the current status. */

@@ -1,4 +1,4 @@
-import type { ContainerEntries, LocalSettings } from '../../base/common/index.ts';
+import type { ContainerEntries, LocalSettings, NoteKind } from '../../base/common/index.ts';
 import type { BackingHost, SecretResolver, StateIdentity } from '../containers/index.ts';
 import type { World } from '../world/index.ts';
 
@@ -20,6 +20,6 @@ export interface BackingContext {
     readonly containers?: ContainerEntries | undefined;
     readonly local?: LocalSettings | undefined;
   };
-  readonly progress: { note?(text: string): void };
+  readonly progress: { note?(text: string, kind?: NoteKind): void };
   save(): void;
 }

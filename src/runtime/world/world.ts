@@ -77,6 +77,8 @@ export interface World {
   base?: DeployedBase;
   /** Set in a throwaway world whose services start a task only on request. */
   holdsServices?: true;
+  /** Digests of what deployments have already said, which an edit does not repeat. */
+  reported?: { readonly texts: readonly string[]; readonly findings: readonly string[] };
   /** The root stacks that `stop` has halted. */
   stoppedStacks?: readonly StackId[];
   /** Throwaway worlds with the same seed generate the same names and values for a resource. */

@@ -3,6 +3,7 @@ import { describe, test } from 'node:test';
 import { explainFindingCode, FINDING_CODES } from '../../../src/base/findings/index.ts';
 import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { overcast } from '../../support/command.ts';
+import { assertCompleteText } from '../../support/complete-text.ts';
 import { buildProject, CASES } from './cases.ts';
 import { CHECK, runCase } from './run-case.ts';
 
@@ -29,7 +30,9 @@ describe('the samples of findings', () => {
 
   for (const [code, sample] of Object.entries(CASES).filter(([, { reason }]) => !reason)) {
     test(`the failing sample of ${code} causes it`, async (t) => {
-      const { diagnosis } = await runCase(t, sample, 'failing');
+      const result = await runCase(t, sample, 'failing');
+      const { diagnosis } = result;
+      assertCompleteText(result);
       assert(
         diagnosis.some((one) => one.code === code),
         summarize(diagnosis),

@@ -153,6 +153,7 @@ async function addLinkedStacks(
   if (names.length > 0)
     request.note?.(
       `Also deploying ${names.length > 1 ? 'stacks' : 'stack'} ${names.join(', ')}, which ${target.stackName} needs`,
+      'setting',
     );
   return hasOthers ? warnOfChangedStacks(context, world, stacks) : stacks;
 }

@@ -104,7 +104,7 @@ function excuseUpdate(outcome: StackOutcome): StackOutcome {
   const isRefused = errors.length > 0 && errors.every(({ code }) => UPDATE_REFUSALS.includes(code));
   if (result.operation !== 'UPDATE' || !isRefused) return outcome;
   const hint =
-    'AWS would create this template, but the stack that runs here cannot be updated to it. To try the template without the data of that stack, add --state-dir <another directory>.';
+    'AWS would create this template, but the stack that runs here cannot be updated to it. To try the template without the data of that stack, run "deploy --state-dir <another directory>".';
   return {
     ...outcome,
     result: markLocalFailure(result),

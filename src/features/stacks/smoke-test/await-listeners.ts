@@ -38,7 +38,10 @@ export async function awaitListeners(
         return !(await Promise.all(answers)).includes(false);
       };
       if (await isListening()) return;
-      note?.(`Waiting up to ${LIMIT_MS / SECOND_MS} s for ${name} to listen on port ${port}`);
+      note?.(
+        `Waiting up to ${LIMIT_MS / SECOND_MS} s for ${name} to listen on port ${port}`,
+        'wait',
+      );
       while (!signal.aborted && !isCutOff() && Date.now() < untilMs && !(await isListening()))
         await sleep(POLL_MS);
     }),

@@ -96,9 +96,9 @@ async function runSmokeTest(
   const { withheld } = inputs;
   const mask = (lines: readonly string[]): readonly string[] =>
     maskContainerOutput(lines.slice(-KEPT_LINES), world).map((line) => line.slice(0, KEPT_COLUMNS));
-  if (withheld.length > 0) request.note?.(describeWithheldOutputs(withheld));
+  if (withheld.length > 0) request.note?.(describeWithheldOutputs(withheld), 'detail');
   await awaitListeners(waiter, Object.values(inputs.env), signal);
-  request.note?.('Running the test');
+  request.note?.('Running the test', 'wait');
   const reading = new AbortController();
   try {
     const logs = await recordLogs(tx.workspace, world, reading.signal);
@@ -108,7 +108,7 @@ async function runSmokeTest(
       request.note?.(`test | ${mask([text])}`),
     );
     const seconds = (Date.now() - startedAtMs) / SECOND_MS;
-    request.note?.(`The test ${end.reason ?? 'has ended'}`);
+    request.note?.(`The test ${end.reason ?? 'has ended'}`, 'detail');
     if (!signal.aborted) await sleep(AFTERMATH_MS).then(endWatch).then(flush);
     const lacksUrl =
       end.status === 'failed' &&

@@ -19,7 +19,11 @@ const ITEMS_SHOWN = 3;
 /** A user of the printed URLs notices these differences, so even a short result has them. */
 const URL_DIFFERENCE = / (runs locally without|has no local URL:|does not forward requests:) /;
 
-export function renderLimits(result: ResultDocument, options: CheckOptions): string[] {
+export function renderLimits(
+  result: ResultDocument,
+  options: CheckOptions,
+  itemsMax = ITEMS_SHOWN,
+): string[] {
   const { project, diagnosis } = result;
   const render = (label: string, items: readonly string[]): string[] =>
     renderList(label.padEnd(LABEL_WIDTH), items, options);
@@ -36,7 +40,7 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
   // Until an error is corrected, the limits matter less.
   const hasError = diagnosis.some(isNewError);
   const isShort = options.omits?.includes('assumptions') === true;
-  const count = hasError || isShort ? 1 : ITEMS_SHOWN;
+  const count = hasError || isShort ? 1 : itemsMax;
   const names = [...new Set(listPlaceholders(result).map(({ name }) => name))];
   const differences = result.assumptions.filter((text) => URL_DIFFERENCE.test(text));
   const assumptions = result.assumptions.filter(
@@ -54,7 +58,7 @@ export function renderLimits(result: ResultDocument, options: CheckOptions): str
     omitted,
   );
   // A hint follows the assumptions that it is about.
-  const hinted = hasError ? -1 : shown.findIndex((one) => one.hint);
+  const hinted = hasError || itemsMax === 1 ? -1 : shown.findIndex((one) => one.hint);
   if (hinted >= 0) assumed.splice(hinted + 1, 0, `→ ${shown[hinted]?.hint}`);
   const total = shown.length + omitted;
   return [

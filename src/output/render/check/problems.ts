@@ -1,31 +1,21 @@
 // Prints the findings of a check: what is wrong, the user's own line, and what to do.
 
-import type {
-  FindingResult,
-  Position,
-  ProjectSources,
-  ResultDocument,
-} from '../../result/index.ts';
+import type { FindingResult, ProjectSources, ResultDocument } from '../../result/index.ts';
 import { isFailingWarning } from '../../result/index.ts';
-import { locateFinding, toLine } from '../finding-location.ts';
-import { renderFinding } from '../finding-text.ts';
+import { renderProblem, summarizeProblem } from '../finding-text.ts';
 import { omitRepeatedCode } from '../fix-text.ts';
 import { createPaint } from '../paint.ts';
+import { groupProblems, type Problem } from '../problems.ts';
 import { createRenderContext, type TextOptions } from '../render-context.ts';
 import { isOld, isProminent, sortFindings } from '../severities.ts';
-import { joinFirst, truncateText, wrapText } from '../text.ts';
-import { formatRemarks, needsTotals } from '../verdict-text.ts';
+import { wrapText } from '../text.ts';
+import { needsTotals } from '../verdict-text.ts';
 
 export interface CheckOptions extends TextOptions {
   /** Show only what needs attention. */
   readonly quiet?: boolean | undefined;
   readonly sources?: ProjectSources | undefined;
 }
-
-/** Equal findings, each in another stack or place. */
-type Problem = [FindingResult, ...FindingResult[]];
-
-const OLD_SHOWN = 5;
 
 /** Returns a block for each problem, and says which findings are shown in full or not at all. */
 export function renderProblemBlocks(result: ResultDocument, options: CheckOptions) {
@@ -43,19 +33,25 @@ export function renderProblemBlocks(result: ResultDocument, options: CheckOption
   const repeated = verbose ? [] : groupRepeatedNotes(all);
   const shown = all.filter((one) => !repeated.some((notes) => notes.includes(one)));
   const full = shown.filter((one) => verbose || !isOld(one) || isBlocking(one));
-  const old = groupEqual(shown.filter((one) => !full.includes(one)));
-  const problems = verbose ? full.map((one): Problem => [one]) : groupEqual(full);
-  const blocks = omitRepeatedCode(problems.map(([first]) => first)).map((first, index) =>
-    renderProblem([first, ...(problems[index]?.slice(1) ?? [])], result, options),
-  );
+  const old = groupProblems(shown.filter((one) => !full.includes(one)));
+  const problems = groupProblems(full, verbose);
+  const fixes = new Set<string>();
+  const blocks = omitRepeatedCode(problems.map(([first]) => first)).map((first, index) => {
+    const stack = result.stacks.find((one) => one.stackName === first.stackName);
+    return renderProblem([first, ...(problems[index]?.slice(1) ?? [])], {
+      ...createRenderContext(options, stack?.startedAt ?? null),
+      fixes,
+      namesStack: stack !== undefined && needsTotals(result),
+    });
+  });
   return {
     blocks: [
       ...blocks,
       repeated.flatMap((notes) => renderNotes(notes, options)),
-      renderOldProblems(old.slice(0, OLD_SHOWN), options),
+      renderOldProblems(old, options),
     ],
     full,
-    omitted: [...old.slice(OLD_SHOWN).flat(), ...result.diagnosis.filter((one) => !isShown(one))],
+    omitted: result.diagnosis.filter((one) => !isShown(one)),
   };
 }
 
@@ -63,67 +59,21 @@ export function renderProblemBlocks(result: ResultDocument, options: CheckOption
 function groupRepeatedNotes(findings: readonly FindingResult[]): readonly Problem[] {
   const notes = findings.filter((one) => one.severity === 'note' && !isOld(one));
   return [...new Set(notes.map(({ code }) => code))]
-    .map((code) => notes.filter((one) => one.code === code) as Problem)
-    .filter((group) => groupEqual(group).length > 1);
+    .map((code) => notes.filter((one) => one.code === code) as [FindingResult])
+    .filter((group) => groupProblems(group).length > 1);
 }
 
 function renderNotes([{ code, title }, ...others]: Problem, { width }: CheckOptions): string[] {
   return wrapText(`note[${code}]: ${title}; ${others.length} more (--verbose)`, 0, width, 2);
 }
 
-function groupEqual(findings: readonly FindingResult[]): Problem[] {
-  const groups = new Map<string, Problem>();
-  for (const finding of findings) {
-    const { code, severity, stackName, title, hint = '', where, evidence } = finding;
-    // A title such as "Service failed" leaves the reason to the evidence.
-    const texts = [title, hint || (evidence[0]?.text ?? '')];
-    const general = texts.map((text) => text.replaceAll(`${stackName}/`, ''));
-    // A misspelled name is rejected with the same words at each of its uses.
-    const isRepeatable = code === 'TEMPLATE-REFUSED' && finding.fix === undefined;
-    const place = [!isRepeatable && where?.path, where?.lineText.trim(), formatRemarks(finding)];
-    let key = JSON.stringify([code, severity, general, place]);
-    while (!isRepeatable && groups.get(key)?.some((one) => one.stackName === stackName)) key += '+';
-    groups.set(key, [...(groups.get(key) ?? []), finding] as Problem);
-  }
-  return [...groups.values()];
-}
-
-function renderProblem(
-  [finding, ...others]: Problem,
-  result: ResultDocument,
-  options: CheckOptions,
-): string[] {
-  const { sources } = options;
-  const stack = result.stacks.find((one) => one.stackName === finding.stackName);
-  const { at } = locateFinding(finding, sources);
-  return renderFinding(finding, createRenderContext(options, stack?.startedAt ?? null), {
-    sources,
-    namesStack: stack !== undefined && needsTotals(result),
-    otherPlaces: others.map((one) => describePlace(one, at, options)),
-  });
-}
-
-/** Stacks that share a line are told apart by name. */
-function describePlace(
-  finding: FindingResult,
-  first: Position | undefined,
-  options: CheckOptions,
-): string {
-  const { at } = locateFinding(finding, options.sources);
-  return at && toLine(at) !== (first && toLine(first)) ? toLine(at) : `stack ${finding.stackName}`;
-}
-
 function renderOldProblems(problems: readonly Problem[], options: CheckOptions): string[] {
   const lines = problems.flatMap((problem) => {
-    const [{ severity, code, title, hint }] = problem;
-    const places = new Set(problem.map((one) => describePlace(one, undefined, options)));
-    const head = `${severity}[${code}] ${joinFirst([...places], 1)}: `;
-    const [line = ''] = wrapText(`${head}${title}`, 2, undefined);
-    const summary = truncateText(line, Math.max(options.width ?? line.length, head.length + 3));
+    const [{ code, hint }] = problem;
     // Until it is followed, no change to the service is checked.
     const advice =
       code === 'START-NOT-CHECKED' && hint ? wrapText(`help: ${hint}`, 4, options.width) : [];
-    return [summary, ...advice];
+    return [...summarizeProblem(problem, options, 2), ...advice];
   });
   return lines.length === 0 ? [] : [createPaint(options.color).faint('Also in the base'), ...lines];
 }

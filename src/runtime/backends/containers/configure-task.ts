@@ -152,6 +152,7 @@ function addFileVariables(
   const { environment, secrets, unread } = definition;
   if (!unread.includes('environmentFiles')) return { ...definition, omitted: [] };
   const { variables, isComplete } = listFileVariables(world, spec, definition.name);
+  if (variables.length === 0) return { ...definition, omitted: [] };
   const added = variables.filter(({ name }) =>
     [...environment, ...secrets].every((one) => one.name !== name),
   );

@@ -112,7 +112,7 @@ function toTaskConfiguration({ world, worlds, known, progress }: ConnectOptions)
   const values = createValueSource([world, ...worlds], { hidden, secrets });
   const noted = new Set<string>();
   const note = (text: string) => {
-    if (!noted.has(text)) progress.note?.(text);
+    if (!noted.has(text)) progress.note?.(text, 'setting');
     noted.add(text);
   };
   const listGiven = createGivenVariableReader(world, worlds, known);

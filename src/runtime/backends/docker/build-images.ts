@@ -85,7 +85,7 @@ async function buildForPlatform(
     else if (!failsWith(emulated, EXEC_FORMAT) && !failsWith(emulated, LOST_PLATFORM))
       return emulated;
   }
-  note?.(`${reason}, so ${build.name} is built for ${native}`);
+  note?.(`${reason}, so ${build.name} is built for ${native}`, 'setting');
   const result = await buildOne({ ...build, platform: native }, wanted);
   if ('image' in result || !failsWith(result, PLATFORM_ERROR)) return result;
   const message = `${result.failure.message} (the image is for ${wanted}; install emulation, or use a machine of that architecture)`;
@@ -151,7 +151,7 @@ async function buildWithProgress(
   const formatElapsed = (): string => `${((performance.now() - startMs) / 1000).toFixed(1)} s`;
   let step = 'preparing';
   const timer = setInterval(
-    () => note?.(`Building ${build.name}: ${step} (${formatElapsed()})`),
+    () => note?.(`Building ${build.name}: ${step} (${formatElapsed()})`, 'wait'),
     NOTE_EVERY_MS,
   );
   try {
@@ -162,7 +162,10 @@ async function buildWithProgress(
       signal,
       onStart(withheld) {
         const without = ` without ${withheld.join(' and ')}, to protect your AWS credentials`;
-        note?.(`Building ${build.name}${withheld.length > 0 ? without : ''}`);
+        note?.(
+          `Building ${build.name}${withheld.length > 0 ? without : ''}`,
+          withheld.length > 0 ? undefined : 'wait',
+        );
       },
       onStep(text) {
         step = text.length > STEP_LENGTH_MAX ? `${text.slice(0, STEP_LENGTH_MAX)}…` : text;

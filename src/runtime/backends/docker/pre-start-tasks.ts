@@ -80,7 +80,10 @@ export function createPreStartTasks({ world, known, progress }: ConnectOptions):
         'Correct its definition.',
       );
     }
-    progress.note?.(`Running ${name} before ${extractName(service?.arn ?? 'the service')} starts`);
+    progress.note?.(
+      `Running ${name} before ${extractName(service?.arn ?? 'the service')} starts`,
+      'setting',
+    );
     return undefined;
   };
   const follow = (

@@ -13,10 +13,10 @@ export function createPullReporter({ note }: Progress): DockerContext['onPull'] 
         return note?.(`Pulling ${image} without credentials: ${progress.loginProblem}`);
       if (nowMs - (reportedAtMs.get(image) ?? 0) < NOTE_EVERY_MS) return;
       reportedAtMs.set(image, nowMs);
-      return note?.(`Pulling ${image}: ${formatProgress(progress)}`);
+      return note?.(`Pulling ${image}: ${formatProgress(progress)}`, 'wait');
     }
     reportedAtMs.set(image, nowMs);
-    if (progress === 'begun') note?.(`Pulling ${image}`);
+    if (progress === 'begun') note?.(`Pulling ${image}`, 'wait');
     if (progress === 'done') note?.(`Pulled ${image}`);
     if (progress === 'failed') note?.(`Failed to pull ${image}`);
   };

@@ -116,7 +116,7 @@ export function createEmulator(context: BackingContext, state: EmulatorState): E
     if (address.local !== previous?.local) {
       present.clear();
       state.urls = { local: address.local, remote: Object.values(toEndpointVariables(address)) };
-      progress.note?.(`AWS calls from containers go to ${address.local}`);
+      progress.note?.(`AWS calls from containers go to ${address.local}`, 'setting');
     }
     const reconciling = { ...createContext(address), ...(stores && { stores }) };
     const failures = await reconcileResources(reconciling, listDesired());

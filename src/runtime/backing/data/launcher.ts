@@ -45,7 +45,7 @@ export function createServerLauncher(context: BackingContext) {
       throw createClusterError(request.image);
     // A server that runs only gets other settings.
     if (!early.delete(request.key) && !isRunning)
-      progress.note?.(`Preparing ${request.image} for ${name}`);
+      progress.note?.(`Preparing ${request.image} for ${name}`, 'wait');
     if (request.credentials === undefined) early.add(request.key);
     if (request.server.tls === 'off')
       return startServer(host, { ...request, authority: undefined });

@@ -68,7 +68,7 @@ export function createMailProvider(
     names: readonly string[],
   ): Promise<TaskAdditions> => {
     if (host.cluster) throw createClusterError(image);
-    context.progress.note?.(`Preparing ${image} for ${MAIL_HOST}`);
+    context.progress.note?.(`Preparing ${image} for ${MAIL_HOST}`, 'wait');
     const authority = await getPublicAuthority(context.home);
     const files = await createTlsFiles(authority, names);
     const inbox = await host.ensureContainer({

@@ -249,6 +249,7 @@ async function drainTarget(
       const onWait = (seconds: number) =>
         progress.note?.(
           `Waiting up to ${seconds} s for connections from ${plan.noun ?? 'load balancer'} ${plan.name} to task ${task.spec.task} to close`,
+          'wait',
         );
       await waitForConnections(proxy, address, getLimitMs(), onWait).catch((error: unknown) => {
         if (!(error instanceof BackingError)) throw error; // A stopped proxy has no connections.

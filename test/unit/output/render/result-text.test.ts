@@ -105,9 +105,9 @@ test('findings are limited and notes only counted, unless the output is verbose'
   const text = renderResult({ ...FAILING, diagnosis: many }, brief);
   assert.match(
     text,
-    /\]: error 0[\s\S]*\]: error 9[\s\S]*\]: warning 1[\s\S]*\nNot shown {4}2 errors, 1 note \(--verbose\)/,
+    /\]: error 0[\s\S]*\]: error 9[\s\S]*\]: warning 1[\s\S]*\nerror\[.*: error 10\nerror\[.*: error 11\nnote\[/,
   );
-  assert.doesNotMatch(text, /error 10|note 0/);
+  assert.doesNotMatch(text, /\]: error 10/);
   assert.match(
     renderResult({ ...STABLE, diagnosis: of('note', 2) }, brief),
     /^Not shown {4}2 notes \(--verbose\)\n/,
@@ -418,7 +418,7 @@ test('new findings precede those of the base, and are never cut', () => {
   }));
   const text = renderResult({ ...FAILING, diagnosis }, brief);
   assert.deepEqual(text.match(/(?<=\]: problem )\d/g), ['4', '5', '6', '7', '0']);
-  assert.match(text, /Not shown {4}3 warnings/);
+  assert.deepEqual(text.match(/(?<=yml:9: problem )\d/g), ['1', '2', '3']);
 });
 
 test('a fix that loses its context keeps its changed lines and its parameters', () => {

@@ -22,7 +22,7 @@ export const propertySchemaRule: LintRule = {
         .map((violation) => {
           const severity = isIgnoredViolation(facts, violation) ? 'warning' : 'error';
           const schemas = findViolatedSchemas(facts, violation);
-          return toSchemaProblem(resource, violation, schemas, severity);
+          return toSchemaProblem(resource, violation, schemas, severity, facts);
         }),
     ),
 };

@@ -1,0 +1,90 @@
+// Joins the findings that are one mistake, for every command that prints text.
+
+import type { FindingResult } from '../result/index.ts';
+import { locateFinding, toLine } from './finding-location.ts';
+import type { TextOptions } from './render-context.ts';
+import { formatRemarks } from './verdict-text.ts';
+
+/** The same mistake in one or more places. The first finding stands for all. */
+export type Problem = readonly [FindingResult, ...FindingResult[]];
+
+export function groupProblems(
+  findings: readonly FindingResult[],
+  isVerbose = false,
+): readonly Problem[] {
+  const groups = new Map<string | number, Problem>();
+  for (const [index, finding] of findings.entries()) {
+    const mistake = identifyMistake(finding);
+    // Another complaint about the same place is a second problem.
+    const isSecond = groups
+      .get(mistake)
+      ?.some((one) => identifyPlace(one) === identifyPlace(finding));
+    const key = isVerbose || isSecond ? index : mistake;
+    const group = groups.get(key);
+    const leads = group === undefined || rateFix(finding) > rateFix(group[0]);
+    groups.set(key, leads ? [finding, ...(group ?? [])] : [...group, finding]);
+  }
+  return [...groups.values()];
+}
+
+function identifyPlace({ stackName, logicalId, where }: FindingResult): string {
+  return [stackName, logicalId, where?.path].join(' ');
+}
+
+function rateFix({ fix, suggestedFix }: FindingResult): number {
+  return fix ? 2 : Number(suggestedFix !== undefined);
+}
+
+/** Findings are one mistake if the same help applies to the same property, for the same reason. */
+function identifyMistake(finding: FindingResult): string {
+  const { code, severity, title, hint, command, where, evidence, cdkFix = [], repeated } = finding;
+  // A title such as "Service failed" leaves the reason to the evidence.
+  const reasons = evidence.filter(
+    ({ source }, at) =>
+      source.endsWith('-log') || (at === 0 && (!hint || source === 'stack-event')),
+  );
+  // A misspelled name is rejected with the same words at each of its uses.
+  const property =
+    code === 'TEMPLATE-REFUSED' || !hint ? title : (where?.path.replace(/^\w+\/\w+/, '') ?? title);
+  const texts = [property, hint ?? '', ...reasons.map(({ text }) => text)];
+  return JSON.stringify([
+    code,
+    severity,
+    repeated,
+    command,
+    formatRemarks(finding),
+    cdkFix.map((one) => one.code),
+    texts.map((text) => omitPlace(text, finding)),
+  ]);
+}
+
+function omitPlace(text: string, { stackName, logicalId }: FindingResult): string {
+  return text
+    .replaceAll(`${stackName}/`, '')
+    .replace(/(?<=[A-Za-z]\/)\d+\b/g, '')
+    .replace(/\w+/g, (word) => (word === logicalId ? '' : word));
+}
+
+/** A place whose title says something else keeps that title. */
+export function describeOtherPlaces(
+  [first, ...others]: Problem,
+  sources: TextOptions['sources'],
+): readonly string[] {
+  const isSame = (one: FindingResult): boolean =>
+    omitPlace(one.title, one) === omitPlace(first.title, first);
+  const locate = (one: FindingResult): string => {
+    const place = describePlace(one, sources);
+    if (place !== describePlace(first, sources)) return place;
+    return one.stackName === first.stackName ? (one.logicalId ?? place) : `stack ${one.stackName}`;
+  };
+  const places = new Set(others.filter(isSame).map(locate));
+  return [
+    ...(places.size > 0 ? [`Also in ${[...places].join(', ')}`] : []),
+    ...others.filter((one) => !isSame(one)).map((one) => `Also in ${locate(one)}: ${one.title}`),
+  ];
+}
+
+export function describePlace(finding: FindingResult, sources: TextOptions['sources']): string {
+  const { at } = locateFinding(finding, sources);
+  return at ? toLine(at) : `stack ${finding.stackName}`;
+}
