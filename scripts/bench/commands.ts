@@ -1,4 +1,5 @@
 // Measures `deploy` and `check` in the simulation.
+
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,6 +19,7 @@ import {
   WEB_SERVICE,
   write,
   writeLinkedProject,
+  writeProjectWithHistory,
 } from './projects.ts';
 
 const BARE = 'node -e 0';
@@ -66,6 +68,20 @@ export function measureSizes(runs = 5): void {
   if (linted in cases) compare('check, 50 stacks', linted);
 }
 
+/** Measures the check of a blocked change, in a project that makes it do all its kinds of work. */
+export function measureHistory(runs = 5): void {
+  const cwd = createDirectory();
+  writeProjectWithHistory(cwd);
+  const [checked, linted] = ['check of a blocked change', 'cfn-lint'];
+  const cases: Cases = {
+    [checked]: () =>
+      measureCommand(toCli('check --base HEAD --only-new'), { cwd, exitCodes: [FAILED] }),
+  };
+  if (hasLinter()) cases[linted] = () => lint(cwd, 'web*.yml', 'shared.yml');
+  const compare = measureInTurns('A project with a history', runs, cases);
+  if (linted in cases) compare(checked, linted);
+}
+
 function prepareDeploy(tasks: number): () => Sample {
   const cwd = createDirectory();
   write(cwd, 'web.yml', WEB_SERVICE.replace(/(?<=DesiredCount: ).*/, `${tasks}`));
@@ -104,6 +120,9 @@ function hasLinter(): boolean {
 }
 
 /** The bits of cfn-lint's exit code stand for errors, warnings and notes. */
-function lint(cwd: string): Sample {
-  return measureCommand(['cfn-lint', '*.yml'], { cwd, exitCodes: [0, 4, 8, 12] });
+function lint(cwd: string, pattern = '*.yml', ...others: string[]): Sample {
+  return measureCommand(['cfn-lint', pattern, ...others], {
+    cwd,
+    exitCodes: [0, 2, 4, 6, 8, 10, 12, 14],
+  });
 }

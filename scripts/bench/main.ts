@@ -1,14 +1,16 @@
 // The entry point of `npm run bench`. See docs/contributing/benchmarks.md.
+
 import assert from 'node:assert/strict';
 import { availableParallelism, cpus } from 'node:os';
 import { parseArgs } from 'node:util';
-import { measureCommands, measureSizes } from './commands.ts';
+import { measureCommands, measureHistory, measureSizes } from './commands.ts';
 import { measureShop, measureStarts } from './docker.ts';
 import { emptyCodeCache } from './harness.ts';
 
 const PARTS: Record<string, (runs?: number) => void | Promise<void>> = {
   commands: measureCommands,
   sizes: measureSizes,
+  history: measureHistory,
   docker: measureStarts,
   shop: measureShop,
 };

@@ -49,3 +49,34 @@ Outputs:
   for (let index = 1; index <= count; index++)
     write(root, `web${index}.yml`, createLinkedService(index));
 }
+
+/**
+ * Commits six versions of eight services in three environments. Each service lacks a value, and the
+ * first has a retired runtime. The work tree then has two edits, of which one breaks that service.
+ */
+export function writeProjectWithHistory(root: string): void {
+  const toService = (index: number, prefix: string): string =>
+    createLinkedService(index)
+      .replace('-prefix: web', `-prefix: !Sub '${prefix}-\${Stage}-\${Team}'`)
+      .replace(
+        /^Resources:\n/m,
+        `   Stage: { Type: String }\n  Team: { Type: String }\n$&${index === 1 ? RETIRED_FUNCTION : ''}`,
+      );
+  const environments = ['dev', 'staging', 'prod'].map(
+    (name) => `  ${name}: { parameters: { Stage: ${name} } }\n`,
+  );
+  writeLinkedProject(root, 0);
+  write(root, 'overcast-cfn.yml', `environments:\n${environments.join('')}`);
+  for (let commit = 0; commit < 6; commit++) {
+    for (let index = 1; index <= 8; index++)
+      write(root, `web${index}.yml`, toService(index, index <= commit ? 'shop' : 'web'));
+    commitDirectory(root);
+  }
+  write(root, 'web1.yml', removeAddress(toService(1, 'shop')));
+  write(root, 'web8.yml', toService(8, 'shop'));
+}
+
+const RETIRED_FUNCTION = `  Report:
+    Type: AWS::Lambda::Function
+    Properties: { Runtime: nodejs12.x, Handler: index.run, Role: 'arn:aws:iam::000000000000:role/report', Code: { ZipFile: x } }
+`;

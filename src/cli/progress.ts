@@ -59,8 +59,8 @@ export function createProgressDisplay(
   const paint = (): void => tree?.show(() => [...frame(), ...status]);
   const note: Note = (given, kind) => {
     const text = localizeCommands(given, terminal);
-    if (flags.quiet || (kind === 'detail' && !showsAll)) return;
-    const isWait = kind === 'wait' && !showsAll;
+    if (flags.quiet || (kind === 'detail' && !showsAll) || (kind === 'status' && !tree)) return;
+    const isWait = kind === 'status' || (kind === 'wait' && !showsAll);
     const wasShown = status.length > 0;
     status = isWait
       ? [truncateText(sanitizeText(text).replaceAll('\n', ' '), terminal.stderr.columns)]

@@ -138,7 +138,7 @@ describe('a judgment', { concurrency: 2 }, () => {
     cli.write('web.yml', buildTemplate(REPOSITORY, { container }));
     cli.write('test.sh', 'curl -fsS --noproxy "*" "$OVERCAST_CFN_URL"');
     const { code, stderr } = await cli.run(
-      'deploy web.yml --runtime docker --no-predict --test sh\ttest.sh --test-timeout 5s',
+      'deploy web.yml --runtime docker --no-predict --test sh\ttest.sh --test-timeout 5s --verbose',
     );
     assert.equal(code, 0, stderr);
     assert.match(stderr, /Waiting up to 60 s for \S+ to listen on port 8000/);

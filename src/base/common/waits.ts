@@ -10,10 +10,11 @@ export const REMINDER_MS = 30 * SECOND_MS;
  * A note without a kind reports a change.
  *
  * - `wait`: what the command is doing now. The next one replaces it.
+ * - `status`: a wait that only a terminal shows.
  * - `setting`: a fact that holds for later deployments too.
  * - `detail`: shown only on request.
  */
-export type NoteKind = 'wait' | 'setting' | 'detail';
+export type NoteKind = 'wait' | 'status' | 'setting' | 'detail';
 export type Note = (text: string, kind?: NoteKind) => void;
 
 const waitsByNote = new WeakMap<Note, object[]>();

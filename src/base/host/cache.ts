@@ -93,3 +93,21 @@ const getOwnedCache = memoizeWeakly<object, CallCache>(() => ({ used: new Map(),
 function selectCache(owner: object | undefined): CallCache {
   return owner ? getOwnedCache(owner) : getContext().cache;
 }
+
+/** Lets an action, and all that it starts, use `reuseWork`. */
+export function runWithReuse<T>(action: () => Promise<T>): Promise<T> {
+  return runInContext({ getWork: memoizeWeakly(() => new Map()) }, action);
+}
+
+/**
+ * Computes a value once for each call of `runWithReuse`, and every time outside one.
+ *
+ * @param key - Starts with a word that determines the type of the value
+ * @param subject - A further part of the key, which is compared by identity
+ */
+export function reuseWork<T>(key: string, compute: () => T, subject: object = NONE): T {
+  const work = getContext().getWork?.(subject);
+  if (work === undefined) return compute();
+  if (!work.has(key)) work.set(key, compute());
+  return work.get(key) as T;
+}

@@ -24,6 +24,8 @@ export interface HostContext {
   readonly logs?: readonly ReadLog[];
   readonly onRead?: ReadObserver;
   readonly seen?: SeenInputs;
+  /** What a check has computed so far, for its further environments, revisions and trials. */
+  readonly getWork?: (subject: object) => Map<string, unknown>;
   /** The entries that this call has used, and those that earlier calls left. */
   readonly cache?:
     | { readonly used: Map<string, unknown>; readonly earlier: readonly CacheEntries[] }

@@ -5,7 +5,9 @@ export {
   createCheckCache,
   findCached,
   hasCache,
+  reuseWork,
   runWithCache,
+  runWithReuse,
 } from './cache.ts';
 export { deferCleanUps, scheduleCleanUp } from './clean-up.ts';
 export {

@@ -52,7 +52,8 @@ function mergeWarnings(
   context: DeployContext,
 ): readonly Finding[] {
   const { findings, plan } = outcome;
-  if (plan === undefined) return findings;
+  if (plan === undefined || (context.inspectsOnlyFailures && plan.step === 'nothing'))
+    return findings;
   const warnings = [...plan.warnings, ...lintPlannedTree(plan, outcome, account, context)];
   return [
     ...findings.filter((finding) => !isExplained(finding, warnings, plan.compiled.model)),

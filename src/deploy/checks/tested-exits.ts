@@ -12,18 +12,29 @@ export function addTestedExits(outcome: StackOutcome): readonly Finding[] {
   const { exits = [] } = getTestWindow(world) ?? {};
   const root = getLiveStack(outcome);
   if (root === undefined || exits.length === 0) return findings;
-  const added = listStackServices(world, root).flatMap((service) => {
+  const crashed = listStackServices(world, root).flatMap((service) => {
     const own = exits.filter(({ task }) => task.spec.owner === service.arn);
     const first = own.find(({ excuse }) => excuse === undefined) ?? own[0];
-    return first ? describeExit(service, first) : [];
+    if (first === undefined) return [];
+    // The watch reports the same exit at the task definition.
+    const definition = Object.values(service.stack.resources).find(
+      ({ physicalId }) => physicalId === first.task.spec.taskDefinition,
+    );
+    return {
+      finding: describeExit(service, first),
+      ids: [service.logicalId, definition?.logicalId],
+    };
   });
   const isRepeated = ({ code, severity, stackName, logicalId, keepsFailing }: Finding): boolean =>
     severity === 'warning' &&
     !keepsFailing &&
-    added.some(
-      (one) => one.code === code && one.stackName === stackName && one.logicalId === logicalId,
+    crashed.some(
+      ({ finding, ids }) =>
+        finding.code === code &&
+        finding.stackName === stackName &&
+        ids.some((id) => id === logicalId),
     );
-  return [...findings.filter((one) => !isRepeated(one)), ...added];
+  return [...findings.filter((one) => !isRepeated(one)), ...crashed.map(({ finding }) => finding)];
 }
 
 function describeExit(service: StackService, { excuse, ...failure }: TestedExit): Finding {

@@ -55,8 +55,8 @@ export interface ForcedFailure {
 /** A deployment of an ECS or App Runner service. */
 interface Deployment extends StartedDeployment {
   readonly rollout?: Rollout;
-  /** Called when the new version has passed. */
-  complete?(): void;
+  /** Called when the new version has passed. Resolves when no other gets requests. */
+  complete?(waiter: StackWaiter): Promise<unknown>;
   /** Returns to the images that worked. */
   rollBack(): void;
 }
@@ -94,7 +94,8 @@ export async function forceDeployment(
   const skipping = { watches, text: `${logicalId} runs the new version` };
   const [judged] = await watchServices(waiter, [watch], { skipping });
   if (judged === undefined || judged.end === 'cut-off') return undefined;
-  if (['working', 'idle'].includes(judged.judgment)) return void deployment.complete?.();
+  if (['working', 'idle'].includes(judged.judgment))
+    return void (await deployment.complete?.(waiter));
   const failure = describeFailure(world, ecs, judged, task, deployment);
   note?.(
     `The new version of ${nameService(service)} failed. Returning to the previous one`,
@@ -207,7 +208,17 @@ function beginBlueGreenDeployment(
       rollout,
       id: green.id,
       getState: () => (green.taskSet.stability === 'STEADY_STATE' ? 'steady' : 'in-progress'),
-      complete: () => keepOnlyTaskSet(context, service, green.id),
+      complete({ until }) {
+        keepOnlyTaskSet(context, service, green.id);
+        return until(() =>
+          Object.values(context.state.tasks).every(
+            (task) =>
+              task.service !== service.arn ||
+              task.deployment === green.id ||
+              !['running', 'counting'].includes(task.phase),
+          ),
+        );
+      },
       rollBack: () => keepOnlyTaskSet(context, service, blue as DeploymentId),
     };
   } catch (error) {

@@ -29,6 +29,7 @@ import { settleUnappliedChanges } from '../checks/update-cost/later-restarts.ts'
 import type { StackReport } from '../documents/result-document.ts';
 import type { ReusedReports } from '../documents/reused-reports.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
+import { isStableEverywhere } from '../outcomes/stack-outcome.ts';
 import { type DeployContext, markSettled } from '../planning/plan-stacks.ts';
 import type { ResolvedDeploy, WarningOptions } from '../requests/index.ts';
 import { skipsStage } from '../requests/purpose.ts';
@@ -214,5 +215,9 @@ function forEachStack(
   revise: (outcome: StackOutcome, context: DeployContext) => readonly Finding[],
 ): InspectionStage {
   return (all, context) =>
-    all.map((outcome) => ({ ...outcome, findings: revise(outcome, context) }));
+    all.map((outcome) =>
+      context.inspectsOnlyFailures && isStableEverywhere(outcome)
+        ? outcome
+        : { ...outcome, findings: revise(outcome, context) },
+    );
 }

@@ -17,7 +17,6 @@ import {
   addAttributePlaceholders,
   type CompiledTemplate,
   type CompileInputs,
-  compile,
   type GeneratedPlaceholder,
   hasPendingToken,
   readPlaceholderTable,
@@ -37,6 +36,7 @@ import { validateAnnotations } from '../targets/cdk/annotations.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { describeRetainedParameters, needsRecreation } from '../workspace/stored-parameters.ts';
 import { getRegistry } from '../workspace/transaction.ts';
+import { compileOnce } from './compile-once.ts';
 import { createLookups, type LookupAssumptions } from './lookups.ts';
 import { createPendingOutputs, type OutputNames, type PendingOutputs } from './pending-outputs.ts';
 import { describeChangedValues } from './placeholder-table.ts';
@@ -224,7 +224,7 @@ function compileRequest(
     assumed,
     pending,
   );
-  const result = compile(template, inputs, lookups);
+  const result = compileOnce(template, inputs, lookups);
   const unknown = findUnknownAttributes(result.model, files, registry);
   const model = unknown
     ? addAttributePlaceholders(result.model, unknown, { template, inputs, lookups })
@@ -257,7 +257,7 @@ function compileRequest(
       ...(target.assumptions ?? []),
       ...describeRetainedParameters(target),
       ...changed,
-      ...assumed.texts,
+      ...new Set(assumed.texts),
       ...compiled.assumptions,
     ],
     warnings: [

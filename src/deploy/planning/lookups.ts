@@ -10,6 +10,7 @@ import {
   toObject,
   toPointer,
 } from '../../base/common/index.ts';
+import { reuseWork } from '../../base/host/index.ts';
 import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
 import { checkStatic, findPropertySchemas } from '../../cloudformation/properties/index.ts';
 import { applyRequestRules, validateAllowedValues } from '../../cloudformation/resources/index.ts';
@@ -172,12 +173,14 @@ export function createLookups(
     listPropertyErrors(typeName, written) {
       const facts = registry.facts(typeName);
       if (facts === undefined) return [];
-      const { properties, violations } = checkStatic(facts, toObject(written));
-      return [
-        ...violations,
-        ...validateAllowedValues(facts, properties),
-        ...applyRequestRules(typeName, properties),
-      ];
+      return reuseWork(`property errors ${typeName} ${JSON.stringify(written)}`, () => {
+        const { properties, violations } = checkStatic(facts, toObject(written));
+        return [
+          ...violations,
+          ...validateAllowedValues(facts, properties),
+          ...applyRequestRules(typeName, properties),
+        ];
+      });
     },
     includedFile: (location) => readIncludedFile(location, files),
     expand: (template, values) => expandStack(template, values, getTargetSources(files)),

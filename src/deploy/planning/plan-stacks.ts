@@ -51,9 +51,10 @@ export interface DeployContext {
   readonly defaultRuntime: RuntimeKind;
   /** Replays function results in a prediction. */
   readonly functions?: FunctionRunner | undefined;
-  /** Set if nothing reads the findings of a run in which all stacks are stable. */
+  /** Set if nothing reads the findings of a stable stack. */
   readonly inspectsOnlyFailures?: boolean;
   readonly reused?: ReusedReports | undefined;
+  readonly search?: PlaceholderMemory | undefined;
   /** Called if a plan cannot keep a placeholder of the deployed stack. */
   readonly onChangedValue?: (() => void) | undefined;
   /** The containers that crashed under emulation in another account of this command. */
@@ -62,6 +63,11 @@ export interface DeployContext {
   beforeRemoval?(): void;
   /** Set by `markSettled`. It does not apply to a fork of the transaction. */
   readonly settled?: { readonly tx: Transaction; listNested(plan: StackPlan): NestedStacks };
+}
+
+/** Passes the result of a search for placeholders to a later creation of the same stacks. */
+export interface PlaceholderMemory {
+  targets?: readonly StackTarget[];
 }
 
 type NestedStacks = ReturnType<typeof compileDeployedNested>;

@@ -1,6 +1,6 @@
 import { devNull } from 'node:os';
 import type { Note } from '../../base/common/index.ts';
-import { join, noteSecrets } from '../../base/host/index.ts';
+import { join, noteSecrets, runWithReuse } from '../../base/host/index.ts';
 import { type CheckRequest, type Outcome, omitProgress } from '../../deploy/requests/index.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
@@ -73,9 +73,14 @@ const STAGES = {
 } as const;
 
 /** Checks a project. The store of the workspace is never opened. */
-export async function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
+export function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
+  return runWithReuse(() => loadAndCheck(workspace, input));
+}
+
+async function loadAndCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
   const given = resolveTarget({ ...input, note: createUniqueNotes(input) });
   validateAssemblies(given);
+  given.step?.('Reading the project', 'status');
   const found = await STAGES.load(given);
   const request = selectOnlyEnvironment(found, given) ?? given;
   const loaded = request === given ? found : await STAGES.load(request);

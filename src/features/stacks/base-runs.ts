@@ -1,7 +1,7 @@
 // The runs from which a change is compared with its base.
 
 import type { EnvironmentKey } from '../../base/common/index.ts';
-import { addCached, findCached } from '../../base/host/index.ts';
+import { addCached, findCached, reuseWork } from '../../base/host/index.ts';
 import { forkMemoryStore } from '../../base/store/index.ts';
 import type { ReusedReports } from '../../deploy/documents/reused-reports.ts';
 import {
@@ -12,6 +12,7 @@ import {
 } from '../../deploy/origins/base-values.ts';
 import type { InvalidBase } from '../../deploy/pipeline/base-failure.ts';
 import type { BaseRun } from '../../deploy/pipeline/new-findings.ts';
+import type { PlaceholderMemory } from '../../deploy/planning/plan-stacks.ts';
 import {
   type Outcome,
   omitProgress,
@@ -43,6 +44,7 @@ export interface OpenedInputs extends Targets {
   /** Replaces the reason in the note that names the runtime. */
   readonly runtimeReason?: string;
   readonly reused?: ReusedReports | undefined;
+  readonly search?: PlaceholderMemory | undefined;
   /** Set if `check` runs the stacks in containers. */
   readonly local?: LocalProject | undefined;
   /** Called if a plan cannot keep a placeholder of the deployed stack. */
@@ -81,6 +83,8 @@ export interface Versions {
   };
   /** Stops at an invalid base, even if `onlyNew` allows the creation of its stacks. */
   readonly needsValid?: boolean;
+  /** Set if the findings of the update matter only if a stack fails. */
+  readonly isReplay?: boolean;
 }
 
 export interface Comparison extends Versions {
@@ -129,7 +133,8 @@ async function deployVersion(
   { base: { scenario }, head, cacheOwner, deploy, inputs = [] }: Comparison,
 ): Promise<{ readonly workspace: Workspace; readonly outcome: Outcome }> {
   const stacks = given.map((one) => applyBaseInputs(one, inputs));
-  const run = (): Promise<Outcome> => deploy(workspace, request, { stacks, scenario, notes: [] });
+  const run = (search?: PlaceholderMemory): Promise<Outcome> =>
+    deploy(workspace, request, { stacks, scenario, notes: [], search });
   // A trial edits the files that a new version reads.
   if (!cacheOwner || usesContainers(request) || given.some((stack) => head.stacks.includes(stack)))
     return { workspace, outcome: await run() };
@@ -144,7 +149,12 @@ async function deployVersion(
       outcome: known.outcome,
     };
   }
-  const outcome = await run();
+  // A base has the same placeholders whether it is deployed or examined.
+  const { purpose, ...either } = request;
+  const inputsKey = identifySimulation({ ...either, predict: true }, [stacks], { scenario });
+  const outcome = await run(
+    reuseWork(`placeholders ${inputsKey}`, (): PlaceholderMemory => ({}), cacheOwner),
+  );
   const store = isDeployed ? forkMemoryStore(workspace.store) : undefined;
   if (!outcome.interrupted)
     addCached<ReusableBase>(key, { outcome, store, containers: new Map(containers) }, cacheOwner);

@@ -107,6 +107,7 @@ export async function deployOnce(
         known,
         defaultRuntime: 'simulation',
         reused: opened?.reused,
+        search: opened?.search,
         onChangedValue: opened?.onChangedValue,
       } as const;
       if (tx.worlds.some(({ movedStacks }) => movedStacks))

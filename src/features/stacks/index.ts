@@ -18,10 +18,11 @@ export {
 export { deployOnFacts } from './deploy-on-facts.ts';
 export { validateOptions } from './deploy-options.ts';
 export { fitRevisions } from './deploy-placeholders.ts';
+export { formatNames } from './names/name-errors.ts';
 export { type LinkedService, listLinkedServices } from './needed-services.ts';
 export { observeStarts } from './observe-starts.ts';
 export { findStatedDefinition, replaceRejectedServices } from './rejected-services.ts';
 export { identifySimulation } from './reuse-key.ts';
 export { createFaultLookup } from './service-faults.ts';
 export { receiveSignals, withTemporaryDirectory } from './temporary-directory.ts';
-export { updateBase } from './update-base.ts';
+export { type ComparedUpdate, updateBase } from './update-base.ts';

@@ -59,9 +59,15 @@ export async function planDeployment(
   const importRuntime = inferRuntimeFromImports(context, requested);
   const planning = { ...context, defaultRuntime: importRuntime ?? context.defaultRuntime };
 
-  const { targets, plan, prediction } = await planWithPlaceholders(planning, requested, (stacks) =>
-    seedAndPlan(planning, stacks),
-  );
+  const { search = {} } = context;
+  const { targets, plan, prediction } = search.targets
+    ? {
+        targets: search.targets,
+        plan: seedAndPlan(planning, search.targets),
+        prediction: undefined,
+      }
+    : await planWithPlaceholders(planning, requested, (stacks) => seedAndPlan(planning, stacks));
+  search.targets = targets;
   if ('rejection' in plan) return reportRejection(context, targets, plan, runner);
   const isMoving = targets.some((one) => one.formerOutputs);
   // The plan of a move lacks the outputs from which Docker was chosen.

@@ -198,7 +198,8 @@ async function collectBaseFindings(
 ): Promise<readonly BaseRun[]> {
   const { base, unreadable, undeployed } = comparison;
   const runs: BaseRun[] = [...unreadable, ...(outcome ? [outcome] : [])].map((one) => one.result);
-  if (update.interrupted) return runs;
+  if (update.interrupted || (comparison.isReplay && update.result.verdict === 'stable'))
+    return runs;
   const hasUnmatched = (): boolean => {
     const { diagnosis, suppressed = [] } = markResult(
       update.result,

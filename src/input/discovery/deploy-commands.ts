@@ -1,6 +1,7 @@
 // Lists the commands with which a project deploys its templates.
 
 import { posix } from 'node:path';
+import { memoizeWeakly } from '../../base/common/index.ts';
 import { UNKNOWN } from '../images/index.ts';
 import {
   type CommandText,
@@ -151,11 +152,11 @@ export function skipMergedParts(
   });
 }
 
-export function listSteps(files: ProjectFiles): readonly Step[] {
-  return listProjectCommands(files)
+export const listSteps = memoizeWeakly((files: ProjectFiles): readonly Step[] =>
+  listProjectCommands(files)
     .commands.flatMap((command) => readAction(command) ?? readCommand(command, files) ?? [])
-    .filter(({ command }) => !isTestData(command.entry.file, files));
-}
+    .filter(({ command }) => !isTestData(command.entry.file, files)),
+);
 
 function readAction(command: ProjectCommand): Step | undefined {
   if (command.action?.name.toLowerCase() !== ACTION) return undefined;

@@ -8,7 +8,7 @@ import {
   type SourceSpan,
   UserError,
 } from '../../base/common/index.ts';
-import { addCached, findCached, hasCache, noteText } from '../../base/host/index.ts';
+import { addCached, findCached, noteText, reuseWork } from '../../base/host/index.ts';
 import { findEscapedSlash } from './escaped-slash.ts';
 import { readJson } from './json-document.ts';
 import { createLineIndex } from './lines.ts';
@@ -59,9 +59,29 @@ export function parseTemplate(text: string, file: string): Template {
 }
 
 function readCachedTemplate(text: string, file: string): Template {
-  if (!hasCache()) return readTemplate(text, file);
   const key = `template ${file}\0${text}`;
-  return findCached<Template>(key) ?? addCached(key, readTemplate(text, file));
+  return (
+    findCached<Template>(key) ??
+    addCached(
+      key,
+      reuseWork(key, () => readTemplate(text, file)),
+    )
+  );
+}
+
+/** Each revision has a copy of most files, which differs only in its path. */
+function readDocument(
+  content: string,
+  format: Template['format'],
+  file: string,
+): ReturnType<typeof readYaml> {
+  const result = reuseWork(`document ${content}`, () =>
+    format === 'json' ? readJson(content, file) : readYaml(content, file, 'template'),
+  );
+  const move = (span: SourceSpan): SourceSpan => (span.file === file ? span : { ...span, file });
+  if ('problem' in result) return { ...result, span: move(result.span) };
+  const warnings = result.warnings.map((one) => ({ ...one, span: move(one.span) }));
+  return { ...result, warnings, locate: (path) => move(result.locate(path)) };
 }
 
 function readTemplate(text: string, file: string): Template {
@@ -73,7 +93,7 @@ function readTemplate(text: string, file: string): Template {
     const { problem, offset } = invalid;
     throw createSyntaxError(format, problem, createLineIndex(content, file).spanAt(offset));
   }
-  const result = format === 'json' ? readJson(content, file) : readYaml(content, file, 'template');
+  const result = readDocument(content, format, file);
   if ('problem' in result) {
     if (isUnquotedSecret(content, result.span)) {
       const { line, column } = result.span;

@@ -23,14 +23,18 @@ export function findUnreadRename(
         words.some((word) => word.endsWith(extractName(template))) &&
         /--stack-name[ =](\S*)/.exec(words.join(' '))?.[1]?.includes(UNKNOWN_PART),
     );
+    if (!isUnnamed) continue;
     const [before = '', after = ''] = [base?.files.read(path), loaded.files.read(path)];
-    const renamed = [...after.matchAll(NAME_VARIABLE)].find(([, name = '']) =>
-      listAssigned(before, name).some((text) => !listAssigned(after, name).includes(text)),
-    );
-    if (isUnnamed && renamed)
+    const renamed = [
+      ...new Set([...after.matchAll(NAME_VARIABLE)].map(([, name = '']) => name)),
+    ].find((name) => {
+      const kept = listAssigned(after, name);
+      return listAssigned(before, name).some((text) => !kept.includes(text));
+    });
+    if (renamed)
       return markUnchecked(
         'inconclusive',
-        `${path} changes ${renamed[1]}, which can rename the stack`,
+        `${path} changes ${renamed}, which can rename the stack`,
         'Another name creates a second stack, whose resource names can be taken. Restore the name, or accept the change.',
       );
   }

@@ -65,13 +65,14 @@ export const findCauses: ExplainStep = async ({ result, interrupted }, project) 
     return { result: traced, interrupted };
   const { addCauses } = await import('./causes/add-causes.ts');
   const narrowed = narrowToFaults(project, request);
-  return addCauses(traced, change, (index, focusedEnvironment) =>
-    repeat(
+  return addCauses(traced, change, (index, focusedEnvironment) => {
+    request.step?.(`Finding the edit that causes a fault (trial ${index + 1})`, 'status');
+    return repeat(
       base,
       { ...narrowed, ...(focusedEnvironment && { focusedEnvironment }) },
       join(outdir, `trial-${index}`),
-    ),
-  );
+    );
+  });
 };
 
 /** Deployed stacks keep the names that they have in the account. */

@@ -3,7 +3,7 @@ import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import type { Project, ProjectChoice } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
-import { lacksRuntime, receiveSignals } from '../../stacks/index.ts';
+import { formatNames, lacksRuntime, receiveSignals } from '../../stacks/index.ts';
 import type { NewDependency } from '../inspect/outside/new-dependencies.ts';
 import { type BaseRevision, listTemporaryPaths } from '../load/base-revision.ts';
 import type { LoadedProject } from '../load/load-project.ts';
@@ -116,7 +116,12 @@ export async function simulateEnvironment(opened: OpenedEnvironment): Promise<Ch
   const affected = selectGroups(select?.listSimulated);
   const unaffected = listUnaffected(affected);
   await receiveSignals(); // Until the first deployment, Ctrl-C ends the process at once.
-  const { parts, interrupted, declined, absent } = await runGroups(affected, route, project);
+  const { parts, interrupted, declined, absent } = await runGroups(
+    affected,
+    route,
+    project,
+    request,
+  );
   const listed = interrupted
     ? project.choices
     : await describeUnusedStacks(
@@ -175,13 +180,22 @@ function listUnaffected(selection: Selection): StackGroup['stacks'] {
   );
 }
 
-async function runGroups(selection: Selection, { deploy, start }: Route, project: Project) {
+async function runGroups(
+  selection: Selection,
+  { deploy, start }: Route,
+  project: Project,
+  request: CheckRequest,
+) {
   const groups = [...selection].filter(([, stacks]) => stacks.length > 0);
   const declined: ProjectChoice[] = [];
   const parts: PartialResult[] = [];
   const absent: AbsentService[] = [];
   for (const [index, [whole, stacks]] of groups.entries()) {
     const { stacks: _all, ...group } = whole;
+    request.step?.(
+      `Simulating ${formatNames(stacks.map(({ stackName }) => stackName))}${project.environment ? ` in ${project.environment}` : ''}`,
+      'status',
+    );
     const run = await runWithGuesses({ ...whole, stacks }, deploy, project);
     declined.push(...run.choices);
     const outcomes: readonly StartedOutcome[] = (await start?.(whole, run)) ?? run.outcomes;

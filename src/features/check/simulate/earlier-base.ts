@@ -17,6 +17,7 @@ import {
   isNewError,
   isNewFault,
   isUpdateCost,
+  type ResultDocument,
 } from '../../../output/result/index.ts';
 import {
   deployEachStack,
@@ -58,6 +59,8 @@ export interface GroupChange {
   open(ancestor: BaseRevision): Promise<GroupBase>;
   /** @param needsValid - Stops at an invalid base, instead of creating its stacks */
   update(deployed: DeployedVersions, needsValid?: boolean): Promise<Attempt>;
+  /** Omits the stacks that an update between two earlier versions cannot affect or need. */
+  selectReached(from: GroupBase, to: readonly StackTarget[]): readonly StackTarget[];
   /** Simulates an update between two earlier versions. */
   replay(from: GroupBase, to: readonly StackTarget[]): Promise<Outcome>;
 }
@@ -75,31 +78,36 @@ interface Replay {
   readonly outcomes: readonly Outcome[];
 }
 
+/** A reason to believe that an update to the base has failed, and that the result depends on it. */
+interface Doubt {
+  readonly commits: readonly string[];
+  /** Set if the change undoes these commits, which shows that even an uncertain fault was real. */
+  readonly isRevert?: true;
+  /** Returns the failed updates that still count, given the result from the versions before them. */
+  confirm(result: ResultDocument, failed: readonly FailedUpdate[]): readonly FailedUpdate[];
+}
+
+type Suspicion = Promise<Doubt | 'interrupted' | undefined>;
+
 /** Updates what is deployed, as far as the history shows. The history is read only in doubt. */
 export async function updateDeployed(change: GroupChange): Promise<Outcome> {
   const { ancestors, target, hasApp } = change;
   const attempt = await updateValidBase(change);
-  const { result, interrupted } = attempt.outcome;
+  const { outcome } = attempt;
+  const { result, interrupted } = outcome;
   const isBlocked = result.diagnosis.some(isNewFault) && attempt.base.stacks.length > 0;
-  if (interrupted) return attempt.outcome;
-  if (!(isBlocked || result.base?.createdInstead)) return findPendingLoss(attempt, change);
-  const reverted = ancestors.listReverted(hasApp);
-  // No replay can take the stacks with new faults further back.
-  const replaced = attempt.warnings.map(({ stackName }) => stackName);
-  const isOldest =
-    attempt.commit === reverted.at(-1) &&
-    result.diagnosis
-      .filter(isNewFault)
-      .every((one) => replaced.includes(findOwningStack(one, change.head)));
-  const afterRevert =
-    reverted.length > 0 && !isOldest
-      ? await updateRevertedBase(attempt, reverted, change)
-      : attempt.outcome;
-  if (afterRevert !== attempt.outcome || !isBlocked || (reverted.length > 0 && isOldest))
-    return afterRevert;
-  const afterRollback = await updateRolledBackBase(attempt, change);
-  if (afterRollback !== attempt.outcome || reverted.length > 0) return afterRollback;
-  if (!ancestors.isCut()) return (await createRepairedStacks(attempt, change)) ?? attempt.outcome;
+  if (interrupted) return outcome;
+  const doubts = isBlocked
+    ? [suspectRevert, suspectRollback]
+    : [result.base?.createdInstead ? suspectRevert : suspectPendingLoss];
+  for (const suspect of doubts) {
+    const doubt = await suspect(attempt, change);
+    if (doubt === 'interrupted') return { ...outcome, interrupted: true };
+    const earlier = doubt && (await updateAfterReplay(attempt, doubt, change));
+    if (earlier) return earlier;
+  }
+  if (!isBlocked || ancestors.listReverted(hasApp).length > 0) return outcome;
+  if (!ancestors.isCut()) return (await createRepairedStacks(attempt, change)) ?? outcome;
   const assumption = `The base ${target} is deployed. This shallow clone cannot show whether the change reverts an update that failed`;
   change.note(
     `${assumption}. If it does, run "git fetch --deepen=20" first. With actions/checkout, set fetch-depth: 20.`,
@@ -108,25 +116,25 @@ export async function updateDeployed(change: GroupChange): Promise<Outcome> {
 }
 
 /** A failed update has not yet deleted or replaced anything. Its repair does, or fails for another of its faults. */
-async function findPendingLoss(attempt: Attempt, change: GroupChange): Promise<Outcome> {
-  const { outcome } = attempt;
+async function suspectPendingLoss({ outcome }: Attempt, change: GroupChange): Suspicion {
   const { diagnosis, stacks } = outcome.result;
   const faults = diagnosis.filter(isBaseNote);
   const isChanged = faults.length > 0 && stacks.some(({ changes }) => changes > 0);
   const commits = isChanged ? change.ancestors.list(change.hasApp) : [];
-  if (commits.length === 0) return outcome;
+  if (commits.length === 0) return undefined;
   const created = await change.replay({ stacks: [], unreadable: [] }, change.head);
-  if (created.interrupted) return { ...outcome, interrupted: true };
+  if (created.interrupted) return 'interrupted';
   const remains = ({ code, logicalId }: FindingResult): boolean =>
     created.result.diagnosis.some((one) => one.code === code && one.logicalId === logicalId);
-  if (faults.every(remains)) return outcome;
-  const earlier = await updateAfterReplay(attempt, commits, change);
-  const losesData = earlier.result.diagnosis.some(
-    (one) => isNewFault(one) && one.code === 'DATA-LOSS',
-  );
-  const errors = earlier.result.diagnosis.filter(({ severity }) => severity === 'error');
-  const stillFails = errors.length > 0 && !errors.some(isNewError);
-  return earlier.interrupted || losesData || stillFails ? earlier : outcome;
+  if (faults.every(remains)) return undefined;
+  return {
+    commits,
+    confirm({ diagnosis: found }, failed) {
+      const losesData = found.some((one) => isNewFault(one) && one.code === 'DATA-LOSS');
+      const errors = found.filter(({ severity }) => severity === 'error');
+      return losesData || (errors.length > 0 && !errors.some(isNewError)) ? failed : [];
+    },
+  };
 }
 
 /**
@@ -247,7 +255,8 @@ async function updateValidAncestor(
  * A change can repair a failed update without reverting it. A check that is rightly blocked usually
  * replays only the last update.
  */
-async function updateRolledBackBase(attempt: Attempt, change: GroupChange): Promise<Outcome> {
+async function suspectRollback(attempt: Attempt, change: GroupChange): Suspicion {
+  if (isOldest(attempt, change)) return undefined;
   const { outcome } = attempt;
   // Any other fault is the same from each version.
   const blocked = [
@@ -262,29 +271,30 @@ async function updateRolledBackBase(attempt: Attempt, change: GroupChange): Prom
   const last =
     hasOldFault || commits.length === 1
       ? undefined
-      : await replayCertainFailures(commits.slice(0, 1), change);
-  if (last === 'interrupted') return { ...outcome, interrupted: true };
-  return last?.failed.length === 0 ? outcome : updateAfterReplay(attempt, commits, change);
+      : await replayCommits({ commits: commits.slice(0, 1) }, change);
+  if (last === 'interrupted') return last;
+  return last?.failed.length === 0 ? undefined : { commits, confirm: (_, failed) => failed };
 }
 
-/** Returns the outcome of the attempt unless one of the commits has rolled a stack back. */
+/** Returns undefined unless one of the commits has rolled a stack back. */
 async function updateAfterReplay(
   attempt: Attempt,
-  commits: readonly string[],
+  doubt: Doubt,
   change: GroupChange,
-): Promise<Outcome> {
-  const { outcome } = attempt;
-  const replayed = await replayCertainFailures(commits, change);
-  if (replayed === 'interrupted') return { ...outcome, interrupted: true };
-  const failed = replayed?.failed.filter((one) => change.head.some((stack) => isAbout(one, stack)));
-  return replayed && failed?.[0] ? updateBefore(attempt, { ...replayed, failed }, change) : outcome;
-}
-
-function replayCertainFailures(
-  commits: readonly string[],
-  change: GroupChange,
-): ReturnType<typeof replayCommits> {
-  return replayCommits(commits, change, (error) => isCertain(error) && !change.isAccepted(error));
+): Promise<Outcome | undefined> {
+  const replayed = await replayCommits(doubt, change);
+  if (replayed === 'interrupted') return { ...attempt.outcome, interrupted: true };
+  if (replayed === undefined) return undefined;
+  let failed: readonly FailedUpdate[] = replayed.failed.filter((one) =>
+    change.head.some((stack) => isAbout(one, stack)),
+  );
+  while (failed.length > 0) {
+    const next = await updateBefore(attempt, { ...replayed, failed }, change);
+    const confirmed = doubt.confirm(next.result, failed);
+    if (next.interrupted || confirmed.length === failed.length) return next;
+    failed = confirmed;
+  }
+  return undefined;
 }
 
 /** AWS may still have offered what it has retired since, and a guess can be wrong. */
@@ -293,26 +303,32 @@ function isCertain({ firstCreationOnly, restsOn = [] }: FindingResult): boolean 
 }
 
 /** Takes a stack from before its failed update only if the change can be deployed from there. */
-async function updateRevertedBase(
-  attempt: Attempt,
-  commits: readonly string[],
-  change: GroupChange,
-): Promise<Outcome> {
-  const { outcome } = attempt;
-  const replayed = await replayCommits(commits, change);
-  if (replayed === 'interrupted') return { ...outcome, interrupted: true };
-  if (replayed === undefined) return outcome;
-  let failed = replayed.failed.filter((one) => change.head.some((stack) => isAbout(one, stack)));
-  while (failed.length > 0) {
-    const next = await updateBefore(attempt, { ...replayed, failed }, change);
-    const remaining = listNames(listFailedUpdates(next.result));
-    const repaired = failed.filter(({ stackNames }) =>
-      stackNames.every((name) => !remaining.includes(name)),
-    );
-    if (next.interrupted || repaired.length === failed.length) return next;
-    failed = repaired;
-  }
-  return outcome;
+async function suspectRevert(attempt: Attempt, change: GroupChange): Suspicion {
+  if (isOldest(attempt, change)) return undefined;
+  return {
+    commits: change.ancestors.listReverted(change.hasApp),
+    isRevert: true,
+    confirm(result, failed) {
+      const remaining = listNames(listFailedUpdates(result));
+      return failed.filter(({ stackNames }) =>
+        stackNames.every((name) => !remaining.includes(name)),
+      );
+    },
+  };
+}
+
+/** Whether the stacks with new faults already have the earliest version that the change undoes. */
+function isOldest(
+  { commit, warnings, outcome }: Attempt,
+  { ancestors, hasApp, head }: GroupChange,
+): boolean {
+  return (
+    commit !== undefined &&
+    commit === ancestors.listReverted(hasApp).at(-1) &&
+    outcome.result.diagnosis
+      .filter(isNewFault)
+      .every((one) => warnings.some(({ stackName }) => stackName === findOwningStack(one, head)))
+  );
 }
 
 /** Updates each failed stack from the version to which it rolled back. */
@@ -335,17 +351,20 @@ async function updateBefore(
 
 /** Updates the earliest commit to each later one, and then to the base. A failed stack rolls back. */
 async function replayCommits(
-  commits: readonly string[],
+  { commits, isRevert }: Omit<Doubt, 'confirm'>,
   change: GroupChange,
-  counts: (error: FindingResult) => boolean = () => true,
 ): Promise<Replay | 'interrupted' | undefined> {
+  const counts = (error: FindingResult): boolean =>
+    isRevert ?? (isCertain(error) && !change.isAccepted(error));
   let state: Replay | undefined;
   for (const [at, commit] of [...commits.entries()].reverse()) {
     const deployed = state?.deployed ?? (await openAncestor(commit, change));
     const later = commits[at - 1];
     const next = deployed && (later ? await openAncestor(later, change) : change.base);
     if (!deployed || !next) return undefined;
-    const outcomes = await deployEachStack(next.stacks, (to) => change.replay(deployed, to));
+    const outcomes = await deployEachStack(change.selectReached(deployed, next.stacks), (to) =>
+      change.replay(deployed, to),
+    );
     if (outcomes.some(({ interrupted }) => interrupted)) return 'interrupted';
     // A failure that the earlier version has too does not stop a check.
     const blocked = outcomes

@@ -1,4 +1,6 @@
+import { leadsOutside, relative } from '../../../base/host/index.ts';
 import { annotateFindings } from '../../../deploy/documents/finding-list.ts';
+import { selectAffectedStacks } from '../../../deploy/planning/affected-stacks.ts';
 import {
   type CheckRequest,
   type Outcome,
@@ -11,6 +13,7 @@ import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import { findOwningStack, markUnchecked } from '../../../output/result/index.ts';
 import {
+  type ComparedUpdate,
   type Deploy,
   deployOnce,
   describeRemovedStack,
@@ -23,10 +26,12 @@ import { type BaseRevision, listVersionDirectories } from '../load/base-revision
 import { type GroupBase, type OpenedBase, openBaseStacks } from '../open/open-base.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import type { MissingAccess, PartialResult } from '../open/unchecked.ts';
+import { describeStack, readsFiles } from '../select/environment-inputs.ts';
 import type { Ancestors } from './ancestors.ts';
 import { type Attempt, type DeployedVersions, updateDeployed } from './earlier-base.ts';
 import { locateRemovedResources } from './removed-resources.ts';
 import { markRun } from './results/mark-run.ts';
+import { reuseUpdate } from './reuse-outcomes.ts';
 import type { GroupDeployer } from './run-group.ts';
 
 export interface Change {
@@ -77,6 +82,7 @@ interface GroupUpdate {
   readonly named: GroupBase;
   readonly head: readonly StackTarget[];
   readonly options: ResolvedDeploy;
+  readonly isReplay?: boolean;
   /** Receives the versions with which each stack's services start. */
   readonly updates: Map<StackTarget, UpdatedStacks>;
 }
@@ -147,6 +153,8 @@ function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<Outc
     hasApp: group.app !== undefined,
     ancestors: change.earlier,
     note: (text) => options.note?.(text),
+    selectReached: (from, to) =>
+      selectReachedStacks(from, to, [change.base, ...change.earlier.opened]),
     isAccepted: (error) =>
       change.base
         .listAcceptances()
@@ -155,15 +163,39 @@ function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<Outc
             finding === error.code && subject.split('/')[0] === findOwningStack(error, head),
         ),
     async open(ancestor) {
+      change.request.step?.(
+        `Checking whether commit ${ancestor.revision.commit.slice(0, 7)} is still deployed`,
+        'status',
+      );
       const opened = await openBaseStacks(ancestor, [group], change.request, inputs.scenario);
       return narrowBase(opened.groups.get(group) ?? NO_BASE, group, head);
     },
     update: (deployed, needsValid) => updateFrom(deployed, update, needsValid),
     async replay(base, next) {
-      const earlier = { ...update, head: next, options: toControlRequest(options) };
+      const earlier = { ...update, head: next, options: toControlRequest(options), isReplay: true };
       return (await updateFrom({ base, warnings: [] }, earlier)).outcome;
     },
   });
+}
+
+function selectReachedStacks(
+  { stacks: before, unreadable }: GroupBase,
+  after: readonly StackTarget[],
+  revisions: readonly BaseRevision[],
+): readonly StackTarget[] {
+  const describe = (stack: StackTarget): string | undefined => {
+    const revision = revisions.find(
+      ({ root }) => !leadsOutside(relative(root, stack.template.file)),
+    );
+    return revision && !readsFiles(stack.template.text)
+      ? describeStack(stack, revision)
+      : undefined;
+  };
+  if (unreadable.length > 0 || before.some((old) => !after.some((next) => isSameStack(old, next))))
+    return after;
+  const known = new Set(before.flatMap((one) => describe(one) ?? []));
+  const changed = after.flatMap((one) => (known.has(describe(one) ?? '') ? [] : one.stackName));
+  return selectAffectedStacks(after, changed, before).simulated;
 }
 
 /** Deploys a base in a throwaway account, updates it, and compares the two. */
@@ -173,7 +205,11 @@ async function updateFrom(
   needsValid = false,
 ): Promise<Attempt> {
   const { workspace, change, head, options, updates } = update;
-  const versions = { ...selectVersions(deployed, update), needsValid };
+  const versions = {
+    ...selectVersions(deployed, update),
+    needsValid,
+    isReplay: update.isReplay === true,
+  };
   const request = {
     ...selectStacks(options, head),
     agreements: { versions: change.base.sources, deployed: new Map() },
@@ -183,9 +219,11 @@ async function updateFrom(
     if (resolved.purpose?.kind === 'before-starts') recordUpdate(updates, updated);
     return deployOnce(account, resolved, inputs);
   };
-  const { outcome, invalid } = await runEphemeral(workspace, request, (account, resolved) =>
-    updateBase(account, resolved, versions, deploy),
-  );
+  const run = (): Promise<ComparedUpdate> =>
+    runEphemeral(workspace, request, (account, resolved) =>
+      updateBase(account, resolved, versions, deploy),
+    );
+  const { outcome, invalid } = await reuseUpdate(request, versions, run);
   return { ...deployed, invalid, outcome: locateRemovedResources(outcome, head) };
 }
 

@@ -1,4 +1,6 @@
 import { posix } from 'node:path';
+import { memoize } from '../../../base/common/index.ts';
+import { reuseWork } from '../../../base/host/index.ts';
 import type { ProjectFiles } from '../model.ts';
 import { markUnread } from '../unread.ts';
 import { listCircleJobs } from './adapters/circleci.ts';
@@ -56,16 +58,55 @@ function readProject(files: ProjectFiles): ProjectCommands {
   const callers = paths.filter(
     (path) => direct.length > 0 && MENTIONS_CALL.test(reader.read(path)),
   );
-  const runs = [...new Set([...direct, ...callers])].flatMap((file) =>
-    readEntryPoints(file, paths, reader),
+  const scripts = new Set(paths.filter((path) => !isPlainTemplate(path, reader.read(path))));
+  const entries = [...new Set([...direct, ...callers])].filter((path) => scripts.has(path));
+  // Most revisions and trials have the same scripts.
+  const earlier = reuseWork(
+    `commands ${JSON.stringify([entries, [...scripts], files.paths])}`,
+    (): Reading[] => [],
   );
+  const known = earlier.find(({ texts }) =>
+    [...texts].every(([path, text]) => files.read(path) === text),
+  );
+  const reading = known ?? readEntries(entries, [...scripts], files);
+  if (known === undefined) earlier.push(reading);
+  const { commands, sourced, unread } = reading;
+  for (const file of unread) markUnread(files, file);
+  const unreadDeployers = markOtherDeployments(paths, commands, reader);
+  return { commands, sourced, unreadDeployers, unread: [...files.unread.values()] };
+}
+
+function isPlainTemplate(path: string, text: string): boolean {
+  return (
+    /\.(ya?ml|template)$/.test(path) &&
+    /^Resources:/m.test(text) &&
+    !/AWS::Code(Pipeline::Pipeline|Build::Project)/.test(text)
+  );
+}
+
+interface Reading extends Omit<ProjectCommands, 'unreadDeployers'> {
+  /** The files on which it depends. */
+  readonly texts: ReadonlyMap<string, string | undefined>;
+}
+
+function readEntries(
+  entries: readonly string[],
+  paths: readonly string[],
+  files: ProjectFiles,
+): Reading {
+  const texts = new Map<string, string | undefined>();
+  const reader = createReader({
+    ...files,
+    unread: new Map(),
+    read: memoize((path) => files.read(path), texts),
+  });
+  const runs = entries.flatMap((file) => readEntryPoints(file, paths, reader));
   const order = new Map(paths.map((path, index) => [path, index]));
   const rank = ({ entry }: Run) => order.get(entry.file) ?? 0;
   const commands = selectRuns(runs, reader)
     .sort((a, b) => rank(a) - rank(b))
     .flatMap((run) => run.commands);
-  const unreadDeployers = markOtherDeployments(paths, commands, reader);
-  return { commands, sourced: reader.sourced, unreadDeployers, unread: [...files.unread.values()] };
+  return { commands, sourced: reader.sourced, unread: [...reader.files.unread.values()], texts };
 }
 
 export function createReader(files: ProjectFiles): ProjectReader {

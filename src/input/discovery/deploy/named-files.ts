@@ -1,7 +1,7 @@
 // Finds the files that a command names, and decides whether one is missing.
 
 import { posix } from 'node:path';
-import { isMisspelling } from '../../../base/common/index.ts';
+import { isMisspelling, memoize, memoizeWeakly } from '../../../base/common/index.ts';
 import { existsSync, isOutside, resolve } from '../../../base/host/index.ts';
 import { UNKNOWN } from '../../images/index.ts';
 import {
@@ -70,6 +70,26 @@ export function matchesPath(written: string, path: string): boolean {
   return name.startsWith(first) && name.endsWith(parts.at(-1) ?? '');
 }
 
+/** Lists the commands that can write files and name this one. */
+const indexWriters = memoizeWeakly((commands: readonly ProjectCommand[]) => {
+  const writers = commands.filter(mayWrite);
+  return memoize((name: string): readonly ProjectCommand[] =>
+    writers.filter(({ words, action }) =>
+      [...words, ...Object.values(action?.inputs ?? {}).map(({ text }) => text)].some(
+        (word, index) => word.includes(name) && !/^(-t$|--template)/.test(words[index - 1] ?? ''),
+      ),
+    ),
+  );
+});
+
+const indexRedirections = memoizeWeakly((files: ProjectFiles) =>
+  memoize((file: string): readonly string[] =>
+    [...readCommandFile(files, file).matchAll(REDIRECTION)]
+      .filter(([, target = '']) => !/GITHUB_|BASH_ENV/.test(target))
+      .map(([, target = '']) => target.replace(VARIABLE, '*').replace(/["',)\]}]/g, '')),
+  ),
+);
+
 /**
  * Whether a command that can write files names this one, or output is redirected to it.
  *
@@ -81,20 +101,14 @@ export function isWritten(
   files: ProjectFiles,
 ): boolean {
   const { commands } = listProjectCommands(files);
-  const name = posix.basename(path);
-  const namesIt = ({ words, action }: ProjectCommand) =>
-    [...words, ...Object.values(action?.inputs ?? {}).map(({ text }) => text)].some(
-      (word, index) => word.includes(name) && !/^(-t$|--template)/.test(words[index - 1] ?? ''),
-    );
-  if (commands.some((one) => one !== user && namesIt(one) && mayWrite(one))) return true;
+  if (indexWriters(commands)(posix.basename(path)).some((one) => one !== user)) return true;
   const scripts = commands
     .filter(({ entry }) => entry === (user?.entry ?? entry))
     .flatMap(({ entry, file }) => [entry.file, file]);
   return [...new Set(scripts)].some((file) =>
-    [...readCommandFile(files, file).matchAll(REDIRECTION)]
-      .filter(([, target = '']) => !/GITHUB_|BASH_ENV/.test(target))
-      .map(([, target = '']) => target.replace(VARIABLE, '*').replace(/["',)\]}]/g, ''))
-      .some((target) => (user || /\w/.test(posix.basename(target))) && matchesPath(target, path)),
+    indexRedirections(files)(file).some(
+      (target) => (user || /\w/.test(posix.basename(target))) && matchesPath(target, path),
+    ),
   );
 }
 

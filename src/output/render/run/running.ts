@@ -91,10 +91,12 @@ function describeTasks(service: ServiceResult, stack: StackResult): string {
 
 /** Whether an edit of the service has failed, and its previous version works. */
 export function hasReturned(
-  { logicalId, judgment, workingCount = 0 }: WatchResult & Pick<ServiceResult, 'logicalId'>,
-  { forcedDeployments = [] }: StackResult,
+  { judgment, workingCount = 0 }: WatchResult,
+  { verdict, duration, forcedDeployments, parent }: StackResult,
 ): boolean {
-  return judgment === 'failing' && workingCount > 0 && forcedDeployments.includes(logicalId ?? '');
+  // Only a root stack lists the forced deployments.
+  const isForced = parent === null ? forcedDeployments !== undefined : duration === null;
+  return isForced && verdict === 'failed' && judgment === 'failing' && workingCount > 0;
 }
 
 /** Each stack that uses a database lists it. */

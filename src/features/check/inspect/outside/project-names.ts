@@ -1,4 +1,5 @@
 import { memoizeWeakly, toObject } from '../../../../base/common/index.ts';
+import { reuseWork } from '../../../../base/host/index.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import { expandTarget } from '../../../../deploy/targets/expand-target.ts';
 import { getDeclarations, getDefault } from '../../../../deploy/workspace/stored-parameters.ts';
@@ -126,10 +127,17 @@ export function listTemplateCreations(
         typeof value === 'string' ? toText(value) : toVariable(name),
       ]),
     );
-    const expanded = expandStack(template, {}, NO_SOURCES);
+    const read = (values: Values): readonly Named[] =>
+      reuseWork(
+        `creations ${JSON.stringify([...values])}`,
+        () =>
+          readTemplateNames(expandStack(template, {}, NO_SOURCES), values).flatMap(
+            ({ created }) => created,
+          ),
+        template.body,
+      );
     return [known, open]
-      .flatMap((values) => readTemplateNames(expanded, values))
-      .flatMap(({ created }) => created)
+      .flatMap(read)
       .filter(isStated)
       .map((one) => ({ ...one, owner: stack.template }));
   });

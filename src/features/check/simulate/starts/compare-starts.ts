@@ -1,6 +1,6 @@
 // Starts the selected services, starts the base of those that fail, and judges each pair.
 
-import { assertDefined, quoteError, SECOND_MS } from '../../../../base/common/index.ts';
+import { assertDefined, type Note, quoteError, SECOND_MS } from '../../../../base/common/index.ts';
 import {
   getStartFailure,
   type ObservedStarts,
@@ -134,7 +134,7 @@ function toBaseVersion(
   { base, head, versions }: StartSelection,
   shared: ResolvedDeploy,
 ): StartVersion {
-  const note = (text: string) => shared.note?.(`base: ${text}`);
+  const note: Note = (text, kind) => shared.note?.(`base: ${text}`, kind);
   return {
     request: { ...omitGivenImages(shared, head), note },
     stacks: base,
