@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { buildTemplate, createDockerCli, KEEP_RUNNING } from './docker-cli.ts';
-import { image } from './images.ts';
+import { buildTemplate, createDockerCli, image, KEEP_RUNNING } from './docker-cli.ts';
 
 const [UPLOAD, ASSET] = ['a', 'b'].map((digit) => digit.repeat(64));
 const TOKEN = 'live-7f3a91c2';
@@ -55,11 +54,11 @@ test('a container gets the files that its stack uploads, without what could reac
   assert.match(await readEnvironment(), /DATABASE_URL=sqlite/);
 
   const crashed = await deploy(
-    await image(t, 'echo "Error: DATABASE_URL is not set for $SIGNING"; exit 1'),
+    await image(t, 'echo "Error: REDIS_PASSWORD is not set for $SIGNING"; exit 1'),
     {},
   );
   assert.equal(crashed.code, 5);
-  assert.match(crashed.result.setup.block, /DATABASE_URL/);
+  assert.match(crashed.result.setup.block, /REDIS_PASSWORD/);
   const saved = readdirSync(join(cli.folder, '.overcast-cfn'), {
     recursive: true,
     withFileTypes: true,

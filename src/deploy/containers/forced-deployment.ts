@@ -102,6 +102,10 @@ export async function forceDeployment(
     'wait',
   );
   deployment.rollBack();
+  // Until the scheduler acts on the request, the failed version would be judged again.
+  const hasBegun = (): boolean =>
+    findActiveService(world, service)?.serviceDeployments.at(-1)?.status !== 'ROLLBACK_REQUESTED';
+  if (!hasBegun()) await waiter.until(hasBegun);
   return { ...failure, isLocal: judged.judgment === 'open' };
 }
 

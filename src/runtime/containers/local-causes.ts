@@ -1,6 +1,6 @@
 import type { LocalProblem } from '../../aws/task-runtime/index.ts';
 import { quoteError } from '../../base/common/index.ts';
-import { showsSymptom } from '../../base/messages/index.ts';
+import { listUnsetVariables, showsSymptom } from '../../base/messages/index.ts';
 import { findServerLimit } from './backing/server-limits.ts';
 import { explainsOutput, isQuoted, namesEmptyVariable } from './crash-evidence.ts';
 import { listEmptyDatabases, toStandIns } from './stand-ins.ts';
@@ -58,6 +58,7 @@ export function findMissingDependency(
     !owner?.tolerated?.includes(one.name) ||
     !definition ||
     one.symptom !== undefined ||
+    (one.setsVariables === true && listUnsetVariables(quoteError(logTail)).length > 0) ||
     listUsedStandIns(quoteError(logTail), toStandIns([one], definition)).length > 0;
   const [first, ...rest] = all
     .filter(isSuspect)
