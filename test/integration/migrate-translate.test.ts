@@ -114,6 +114,13 @@ describe('migrate translate', () => {
     const { code, stdout } = translate();
     assert.equal(code, 0, stdout);
     assert.doesNotMatch(stdout, /not checked|warning/);
+
+    const undecided = createProject(t, {
+      source: ISOLATED + routes + tables.join(''),
+      'decisions.yml': { ...ANSWERS, env_sg: 'omit', subnets: null },
+    }).translate();
+    assert.equal(undecided.code, 1);
+    assert.match(undecided.stdout, /public subnets in two Availability Zones/);
   });
 
   it('takes tags and a boundary from the output of the AWS CLI, or asks for it', (t) => {

@@ -23,6 +23,7 @@ export interface DiagnosisContext {
   readonly isNested: boolean;
   /** Returns `<stack>/<logical ID>` for a resource of another stack. `findSource` accepts it. */
   findRemoteId?(type: string, physicalId: string): string | undefined;
+  listOtherResources?(): readonly Pick<ResourceSnapshot, 'type' | 'physicalId' | 'properties'>[];
   findSource(logicalId: LogicalId): SourceSpan | undefined;
   /** The service as of the last wait that had ended by `atMs`. */
   findServiceView(logicalId: LogicalId, atMs: EpochMs): ServiceView | undefined;

@@ -6,6 +6,7 @@
  */
 
 export { ECS_OPERATIONS, type EcsApi, type EcsOperation } from './api.ts';
+export { findReplicaSource } from './connections/data-stores.ts';
 export {
   type ConfiguredContainer,
   describeConnectionFailures,

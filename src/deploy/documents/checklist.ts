@@ -58,6 +58,12 @@ function rateRun({ result, coverage }: StackReport): ChecklistStatus {
   if (result.operation === null && result.failure === null)
     return markUnchecked('not-deployed', 'it was not deployed', 'Execute its change set.');
   if (coverage === undefined) return NOT_REACHED;
+  if (coverage.missingTemplates?.length)
+    return markUnchecked(
+      'inconclusive',
+      `the template of ${coverage.missingTemplates.join(', ')} is not in the project`,
+      'Add the file, or map its TemplateURL to a file under world.artifacts in a scenario.',
+    );
   const unseen = coverage.services.filter(({ lacksDefinition }) => lacksDefinition);
   if (unseen.length === 0) return { status: 'checked' };
   return markUnchecked(

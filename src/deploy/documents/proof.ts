@@ -22,6 +22,8 @@ export interface StackCoverage {
     /** Applies only with containers. */
     readonly start: ChecklistStatus;
   }[];
+  /** The nested stacks without a template that are new, or whose file the project should have. */
+  readonly missingTemplates?: readonly string[];
   /** The images of its services that did not run and that no scenario describes. */
   readonly unknownImages: readonly UnknownImage[];
   /** Whether a role, a network or instances are outside the stacks. */

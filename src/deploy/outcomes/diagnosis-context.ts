@@ -88,6 +88,10 @@ export function createDiagnosisContext(
       const found = createResourceLinks([world], stack.place).find(stack, type, physicalId);
       return found && found.stack.stackId !== stack.stackId ? toQualifiedId(found) : undefined;
     },
+    listOtherResources: () =>
+      Object.values(world.engine.stacks).flatMap((one) =>
+        one.stackId === stack.stackId ? [] : Object.values(one.resources),
+      ),
     findServiceView(logicalId: LogicalId, atMs: EpochMs) {
       const arn = findServiceArn(stack, logicalId, record);
       const view =

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { type JsonObject, type StackId, toObject } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import type { World } from '../../runtime/world/index.ts';
@@ -15,6 +16,8 @@ export interface UnsimulatedBehavior {
   readonly what: string;
   /** Whether the resource is assumed to succeed anyway. */
   readonly isTrusted: boolean;
+  /** For a template that is trusted by its name: whether the project has others of the same location. */
+  readonly isMissing?: boolean;
   /** How to have it simulated. */
   readonly instruction?: string;
 }
@@ -48,7 +51,12 @@ export function describeUnavailableTemplate(
   }
   if (match.kind === 'none' && files.invents && isInfrastructure(reference.url, properties)) {
     const what = `${UNAVAILABLE}; judging by its name it has no container service, and it is assumed to deploy`;
-    return { what, isTrusted: true };
+    const isMissing = Object.values(stack.resources).some(
+      (one) =>
+        posix.dirname(String(one.properties['TemplateURL'])) === posix.dirname(reference.url) &&
+        world.engine.stacks[one.physicalId as StackId] !== undefined,
+    );
+    return { what, isTrusted: true, isMissing };
   }
   const isPath = match.kind === 'none' && !reference.url.includes(':');
   const remedy = reference.url.includes('node_modules/')

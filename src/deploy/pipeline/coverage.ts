@@ -93,8 +93,12 @@ function assessStack(
       return [hasPlaceholder ? { ...own, levels: { ...own.levels, ...PLACEHOLDER_LEVELS } } : own];
     }),
   );
-  const hasGaps = stacks.some((stack) => findUnsimulatedResources(world, stack).length > 0);
-  const sent = hasGaps ? partial('a resource is not simulated') : assessTypes(stacks);
+  const gaps = stacks.flatMap((stack) => findUnsimulatedResources(world, stack));
+  const { operation, events } = outcome.result;
+  const isAdded = (id: string): boolean =>
+    operation === 'UPDATE' &&
+    events.some((one) => one.logicalId === id && one.status === 'CREATE_COMPLETE');
+  const sent = gaps.length > 0 ? partial('a resource is not simulated') : assessTypes(stacks);
   const all: readonly Levels[] = [
     { requests: ended === undefined ? unchecked(UNCHANGED) : sent },
     ...services.map(({ levels }) => levels),
@@ -107,6 +111,9 @@ function assessStack(
       }),
     ),
     services: listServiceStatuses(outcome, root),
+    missingTemplates: gaps.flatMap(({ logicalId, isMissing }) =>
+      isMissing || (isMissing === false && isAdded(logicalId)) ? logicalId : [],
+    ),
     unknownImages: services.flatMap(({ unknownImages = [] }) => unknownImages),
     usesExternalResources: services.some(({ usesExternalResources }) => usesExternalResources),
     isRealTime: isRealTime(world),

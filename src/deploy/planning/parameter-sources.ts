@@ -20,6 +20,10 @@ export interface LinkedTarget extends StackTarget {
       readonly isGuess?: true;
     };
   };
+  /** See `ProjectStack`. */
+  readonly isAttached?: true;
+  /** Set if the template is reduced to those of its attachments that need none of these resources. */
+  readonly faultyResources?: readonly string[];
   /** Those of `dependsOn` that only the settings for containers need. */
   readonly localNeeds?: readonly string[];
   /** Returns the parameters that refer to a database, as far as that is deployed. */

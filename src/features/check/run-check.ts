@@ -16,6 +16,7 @@ import { reportEarlyImports } from './inspect/early-imports.ts';
 import { reportEcsActions } from './inspect/ecs-actions/index.ts';
 import { reportFileFaults } from './inspect/file-faults.ts';
 import { reportKeptDefaults } from './inspect/kept-defaults.ts';
+import { reportOpenConflicts } from './inspect/open-conflicts.ts';
 import { reportOutsideDependencies } from './inspect/outside/index.ts';
 import { reportScriptNames } from './inspect/script-names.ts';
 import { reportStarts } from './inspect/service-starts.ts';
@@ -59,6 +60,7 @@ const STAGES = {
       reportUnmatchedStacks,
       reportUncheckedServices,
       reportEcsActions,
+      reportOpenConflicts,
       reportSharedNames,
       reportScriptNames,
       reportCommands,

@@ -3,7 +3,7 @@
 export type { Deploy, OpenedInputs, Versions } from './base-runs.ts';
 export { simulateContinued } from './continued-stacks.ts';
 export { deployOnce, runDeploy } from './deploy.ts';
-export { listWithDependencies, omitInvalid } from './deploy-base.ts';
+export { listNames, listWithDependencies, omitInvalid } from './deploy-base.ts';
 export {
   deployEachStack,
   describeAssumedStack,
@@ -20,6 +20,7 @@ export { validateOptions } from './deploy-options.ts';
 export { fitRevisions } from './deploy-placeholders.ts';
 export { formatNames } from './names/name-errors.ts';
 export { type LinkedService, listLinkedServices } from './needed-services.ts';
+export { listNestedPath } from './nested-path.ts';
 export { observeStarts } from './observe-starts.ts';
 export { findStatedDefinition, replaceRejectedServices } from './rejected-services.ts';
 export { identifySimulation } from './reuse-key.ts';

@@ -27,7 +27,8 @@ export function addEarlierLinks(head: ProjectVersion, base: ProjectVersion): Pro
     const version = versions.find((one) => one.input === input);
     if (version === undefined) return input;
     const earlierProviders = listProviders(version.old).map((one) => keep(one).stack.name);
-    return { ...keep(version), isDeployed: true, earlierProviders };
+    const isDeployed = !(version.next?.isAttached && version.next.isOptional);
+    return { ...keep(version), isDeployed, earlierProviders };
   });
   const linked = finishSteps(linkStacks(inputs, files));
   const malformed = project.stacks.filter(({ template }) =>

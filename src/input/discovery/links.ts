@@ -2,12 +2,11 @@
 
 import { assertDefined, type Origin } from '../../base/common/index.ts';
 import { mapInSteps, type Steps } from '../../base/host/index.ts';
+import { compareCommands, findDependencies, isRoot } from './links/dependencies.ts';
 import { assignGroups, listInOrder } from './links/groups.ts';
-import { linkNames } from './links/names.ts';
-import { linkOutputs, type OutputLink } from './links/outputs.ts';
-import { type Bindings, listVariables } from './links/patterns.ts';
-import { findCopies, takesPrecedence } from './links/precedence.ts';
-import { getPath, type SelectedMatch, selectProviders } from './links/providers.ts';
+import type { OutputLink } from './links/outputs.ts';
+import { listVariables } from './links/patterns.ts';
+import { getPath } from './links/providers.ts';
 import { shareParameters } from './links/shared-parameters.ts';
 import { readInterface, type StackInterface } from './links/stack-interface.ts';
 import {
@@ -58,8 +57,18 @@ export function* linkStacks(
     all,
     variables,
   );
-  const ordered = listInOrder(all.filter(isRoot), dependencies);
-  const required = new Set(listInOrder(all.filter(isRoot), links.certain));
+  const roots = all.filter(isRoot);
+  const ordered = listInOrder([...roots, ...links.attached], dependencies);
+  const required = new Set(listInOrder(roots, links.certain));
+  const needed = new Set(
+    listInOrder(
+      roots.filter(({ parsed }) => parsed.hasService),
+      links.certain,
+    ),
+  );
+  const added = new Set(
+    listInOrder([...links.attached], links.certain).filter((one) => !needed.has(one)),
+  );
   const derived = ordered.filter((stack) => stack.parsed.isNameDerived).map(({ name }) => name);
   const complete = assertDefined(
     completeBindings(variables, links.bindings, derived),
@@ -110,6 +119,7 @@ export function* linkStacks(
         parameterSources: { ...Object.fromEntries(sources), ...given.parameterSources },
       }),
       ...(!required.has(stack) && { isOptional: true }),
+      ...(added.has(stack) && { isAttached: true }),
       ...(dependsOn.length > 0 && { dependsOn }),
       ...(group && { group: getName(group) }),
       ...(rivals.length > 0 && { rivals }),
@@ -127,10 +137,6 @@ export function* linkStacks(
     );
   choices.push(...separated.choices);
   return { stacks, choices, exports, copies, linking: { inputs: parsed, choices } };
-}
-
-function isRoot({ parsed }: StackInterface): boolean {
-  return parsed.hasService || parsed.isDeployed === true;
 }
 
 function toSource({ outputs, isGuess }: OutputLink, stack: string): ParameterSource {
@@ -157,108 +163,4 @@ function describeOutputLinks(
       ...(guessed && { guessed }),
     };
   });
-}
-
-function* findDependencies(all: readonly StackInterface[], variables: Variables) {
-  const named = all.filter(({ parsed }) => !parsed.isNameDerived);
-  let bindings: Bindings = new Map(named.map(({ name, parsed }) => [name, parsed.stack.name]));
-  const dependencies = new Map<StackInterface, readonly StackInterface[]>();
-  const dependents = new Map<StackInterface, readonly StackInterface[]>();
-  const found = new Map<StackInterface, readonly Pick<SelectedMatch, 'provider' | 'isGuess'>[]>();
-  const certain = new Map<StackInterface, readonly StackInterface[]>();
-  const passed = new Map<StackInterface, readonly OutputLink[]>();
-  const choices: ProjectChoice[] = [];
-  const copies = findCopies(all, variables);
-  const pending = new Set(all.filter(isRoot));
-  for (const consumer of pending) {
-    yield;
-    // A stack that depends on the consumer would close a cycle.
-    const excluded = new Set(listInOrder([consumer], dependents));
-    const isUsable = (stack: StackInterface) =>
-      mayShareExports(stack.parsed.stack, consumer.parsed.stack);
-    const nearby = all.filter(
-      (stack) =>
-        isUsable(stack) &&
-        !copies.get(stack)?.some((one) => isUsable(one) && takesPrecedence(one, consumer)),
-    );
-    const candidates = nearby.filter((stack) => !excluded.has(stack));
-    const related = new Set(listInOrder([...excluded], dependencies));
-    const selection = selectProviders({ consumer, candidates, related, variables }, bindings);
-    const { dependsOn } = consumer.parsed.stack;
-    const declared = dependsOn
-      ? all.filter(({ parsed }) => dependsOn.includes(parsed.stack.name))
-      : [];
-    const { links: outputs, ambiguities } = linkOutputs(consumer, candidates);
-    const byName = linkNames(consumer, nearby, (pattern) =>
-      resolvePattern(pattern, variables, selection.bindings),
-    );
-    const matches = selection.matches.map(({ provider, isGuess }) => ({ provider, isGuess }));
-    const optional = new Set<StackInterface>();
-    for (const { provider, reason, isOptional } of byName.links) {
-      if (excluded.has(provider) || matches.some((one) => one.provider === provider)) continue;
-      matches.push({ provider, isGuess: false });
-      if (isOptional) optional.add(provider);
-      choices.push({
-        kind: 'dependency',
-        subject: getPath(consumer),
-        chosen: getPath(provider),
-        reason,
-      });
-    }
-    const needed = [
-      ...matches.filter(({ provider }) => !optional.has(provider)),
-      ...outputs.filter(({ isGuess }) => !isGuess),
-    ];
-    const known = [...declared, ...needed.map(({ provider }) => provider)];
-    const providers = [
-      ...new Set([...known, ...optional, ...outputs.map(({ provider }) => provider)]),
-    ];
-    certain.set(consumer, known);
-    passed.set(consumer, outputs);
-    found.set(
-      consumer,
-      matches.filter(({ provider }) => !declared.includes(provider)),
-    );
-    bindings = selection.bindings;
-    choices.push(...selection.choices, ...ambiguities, ...byName.ambiguities);
-    dependencies.set(consumer, providers.sort(compareCommands));
-    for (const provider of providers) {
-      dependents.set(provider, [...(dependents.get(provider) ?? []), consumer]);
-      pending.add(provider);
-    }
-  }
-  addEarlierDependencies(all, dependencies);
-  return { dependencies, certain, found, passed, bindings, choices, copies };
-}
-
-/** A link that only the base has keeps its direction, unless the work tree states another order. */
-function addEarlierDependencies(
-  all: readonly StackInterface[],
-  dependencies: Map<StackInterface, readonly StackInterface[]>,
-): void {
-  const follows = (later: StackInterface, earlier: StackInterface): boolean =>
-    listInOrder([later], dependencies).includes(earlier);
-  for (const user of all) {
-    const { earlierProviders = [], deployment } = user.parsed;
-    for (const provider of all.filter(({ parsed }) =>
-      earlierProviders.includes(parsed.stack.name),
-    )) {
-      const isReversed =
-        deployment?.entry === provider.parsed.deployment?.entry &&
-        compareCommands(user, provider) < 0;
-      const [first, second] = isReversed ? [user, provider] : [provider, user];
-      if (follows(first, second)) continue;
-      const own = new Set([...(dependencies.get(second) ?? []), first]);
-      dependencies.set(second, [...own].sort(compareCommands));
-    }
-  }
-}
-
-function compareCommands({ parsed: a }: StackInterface, { parsed: b }: StackInterface): number {
-  return (a.deployment?.position ?? -1) - (b.deployment?.position ?? -1);
-}
-
-/** Exports are only visible in their own account and Region. */
-export function mayShareExports(a: ProjectStack, b: ProjectStack): boolean {
-  return (['account', 'region'] as const).every((key) => !a[key] || !b[key] || a[key] === b[key]);
 }

@@ -174,8 +174,10 @@ export interface ProjectStack {
   readonly keptParameters?: readonly string[];
   /** In a base, the name under which the change deploys the template. This stack then stays beside it. */
   readonly renamedTo?: string;
-  /** Set if only a guessed link needs it. */
+  /** Set if only a guessed link or an attachment brings it in. */
   readonly isOptional?: true;
+  /** Set if no service needs its values, but it adds to what one uses, or such a stack needs it. */
+  readonly isAttached?: true;
   /** These override the file. */
   readonly parameters?: NamedValues;
   /** The parameters and links that discovery found or guessed. */

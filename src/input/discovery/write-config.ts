@@ -107,7 +107,7 @@ function describeDeployment(project: Project, files: ProjectFiles) {
   return { stacks: orOmit(stacks), images: orOmit(images) };
 }
 
-function describeStack(stack: ProjectStack, { candidates = [], environment }: Project) {
+function describeStack(stack: ProjectStack, { candidates = [], environment, stacks }: Project) {
   const { name, template, parameterSources = {}, dependsOn = [], origins = [] } = stack;
   const own = candidates.filter((one) => one.stack.template === template);
   const found = own.find((one) => one.stack.name === name) ?? own[0];
@@ -118,6 +118,8 @@ function describeStack(stack: ProjectStack, { candidates = [], environment }: Pr
     ...listAssumed('link'),
     ...Object.values(parameterSources).flatMap((one) => (one.isGuess ? one.stack : [])),
   ]);
+  const isAddition = (other: string): boolean =>
+    stacks.some((one) => one.name === other && one.isAttached);
   const assumed = listAssumed('parameter');
   const doubts = [
     found?.isNameDerived && 'no file states the name of the stack.',
@@ -142,7 +144,7 @@ function describeStack(stack: ProjectStack, { candidates = [], environment }: Pr
     template,
     valuesFrom: orOmit(found?.sources),
     parameters: orOmit(Object.fromEntries([...selecting, ...outputs])),
-    dependsOn: orOmit(dependsOn.filter((other) => !guessed.has(other))),
+    dependsOn: orOmit(dependsOn.filter((other) => !guessed.has(other) && !isAddition(other))),
     match: stack.isOptional && 'guessed',
   });
 }

@@ -71,6 +71,12 @@ const REFERENCES: { readonly [type: string]: readonly Reference[] } = {
     ['RouteTableId', 'AWS::EC2::RouteTable'],
   ],
   'AWS::EC2::Route': [['RouteTableId', 'AWS::EC2::RouteTable', 'attachment']],
+  [TASK_DEFINITION]: [['Volumes.*.EFSVolumeConfiguration.FilesystemId', 'AWS::EFS::FileSystem']],
+  'AWS::EFS::MountTarget': [
+    ['FileSystemId', 'AWS::EFS::FileSystem', 'attachment'],
+    ['SubnetId', 'AWS::EC2::Subnet'],
+  ],
+  'AWS::EC2::Subnet': [['VpcId', 'AWS::EC2::VPC']],
   [NAMESPACE]: [['Vpc', 'AWS::EC2::VPC']],
   'AWS::ServiceDiscovery::Service': [
     ['NamespaceId', NAMESPACE, 'attachment'],

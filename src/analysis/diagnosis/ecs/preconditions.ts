@@ -9,6 +9,7 @@ import { replacePhysicalIds } from '../logical-names.ts';
 import { nameNetworkPath, summarizeRelatedFailures } from './network-path.ts';
 import { ownsProperty, type ServiceResources } from './service-snapshot.ts';
 import { explainUnusedCheckPort } from './unused-check-port.ts';
+import { explainWrongTarget } from './wrong-target.ts';
 
 const CODES: { readonly [Kind in PreconditionFailure['kind']]: FindingCode } = {
   network: 'TASK-CANNOT-REACH',
@@ -45,14 +46,18 @@ export function diagnosePreconditions(
   }));
   return groupByFix(named).map(([failure, ...related]) => {
     const { kind, title, text, hint, reason, networkPath } = failure;
-    const unused = snapshot && explainUnusedCheckPort(snapshot, failure);
-    if (unused !== undefined) {
-      const { resource, path, ...explained } = unused;
+    const cause =
+      snapshot &&
+      (explainUnusedCheckPort(snapshot, failure) ?? explainWrongTarget(context, snapshot, failure));
+    if (cause !== undefined) {
+      const { resource, path, ...explained } = cause;
       const group = resource.logicalId;
       return {
         severity: 'error',
         logicalId: resource.usedBy ?? group,
         ...explained,
+        ...(cause.code === CODES.network &&
+          networkPath && { networkPath: nameNetworkPath(context, logicalId, networkPath) }),
         where: locateResource(context.findSource(group), group, path),
         evidence: [
           { source: 'task', atMs, text: reason },

@@ -168,7 +168,7 @@ function findLocation(
   type: DataStoreType | undefined,
   model: JsonObject,
 ): NetworkLocation | null {
-  if (type === undefined) return null;
+  if (type === undefined || hasUnknownPort(store, model)) return null;
   const [property, groupType] = type.subnets;
   const name = String(model[property]).toLowerCase();
   const subnets =
@@ -189,7 +189,7 @@ function listPorts(
   hosts: readonly string[],
   attribute: string,
 ): readonly number[] {
-  if (containsUnresolved(model['Port'])) return [];
+  if (containsUnresolved(model['Port']) || hasUnknownPort(store, model)) return [];
   const proxy = findResource(store, 'AWS::RDS::DBProxy', String(model['DBProxyName']));
   const candidates: readonly (JsonValue | undefined)[] = [
     model['Port'],
@@ -197,4 +197,29 @@ function listPorts(
     PROXY_PORTS[String(proxy?.['EngineFamily'])],
   ];
   return [...new Set(candidates.flatMap((port) => toKnownNumber(port) ?? []))];
+}
+
+/** A replica names its source by identifier or by ARN. */
+export function findReplicaSource(store: ResourceStore, model: JsonObject): JsonObject | undefined {
+  const find = (kind: string): JsonObject | undefined => {
+    const name = toKnownString(model[`SourceDB${kind}Identifier`])
+      ?.replace(/^arn:.*:/, '')
+      .toLowerCase();
+    return listResourcesOfType(store, `AWS::RDS::DB${kind}`).find(
+      ([id]) => id.toLowerCase() === name,
+    )?.[1];
+  };
+  return find('Instance') ?? find('Cluster');
+}
+
+/** The engine and the port of a replica can come from a source outside the stacks. */
+function hasUnknownPort(store: ResourceStore, model: JsonObject): boolean {
+  const isReplica = Boolean(
+    model['SourceDBInstanceIdentifier'] ?? model['SourceDBClusterIdentifier'],
+  );
+  return (
+    isReplica &&
+    (model['Port'] ?? model['Engine']) === undefined &&
+    !findReplicaSource(store, model)
+  );
 }

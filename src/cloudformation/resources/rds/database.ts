@@ -1,3 +1,4 @@
+import { findReplicaSource } from '../../../aws/ecs/index.ts';
 import {
   findResource,
   listEntries,
@@ -226,15 +227,13 @@ export function getClusterPort(context: AttributeContext): string {
     : getDatabasePort(context);
 }
 
-/** An instance of a cluster listens on the cluster's port. */
+/** An instance listens on the port of its cluster. A read replica inherits that of its source (RDS API, CreateDBInstanceReadReplica). */
 export function getDatabasePort({ desired, store }: AttributeContext): string {
-  const cluster = findResource(
-    store,
-    'AWS::RDS::DBCluster',
-    String(desired['DBClusterIdentifier']),
-  );
-  const clusterPort = toKnownString(getMember(cluster?.['Endpoint'], 'Port'));
-  if (clusterPort !== undefined) return clusterPort;
+  const origin =
+    findResource(store, 'AWS::RDS::DBCluster', String(desired['DBClusterIdentifier'])) ??
+    (desired['Port'] === undefined ? findReplicaSource(store, desired) : undefined);
+  const inherited = toKnownString(getMember(origin?.['Endpoint'], 'Port'));
+  if (inherited !== undefined) return inherited;
   const engine = asString(desired['Engine']) ?? '';
   const defaultPort = /postgres/.test(engine) ? 5432 : /sqlserver/.test(engine) ? 1433 : 3306;
   return String(desired['Port'] ?? (/oracle/.test(engine) ? 1521 : defaultPort));

@@ -25,6 +25,7 @@ import type { PreconditionFailure } from '../../../base/events/index.ts';
 import type { Finding, RawFinding } from '../../../base/findings/index.ts';
 import { toFindingTarget } from '../../../base/findings/index.ts';
 import { listStackTree, type StackResource } from '../../../cloudformation/engine/index.ts';
+import { isRealTime } from '../../../runtime/backends/backends.ts';
 import type { World } from '../../../runtime/world/index.ts';
 import { createEcsContext, findStackResource, isUndeleted } from '../../../runtime/world/index.ts';
 import { startStatedTask } from '../../handlers/one-off-tasks.ts';
@@ -45,6 +46,8 @@ import type { InspectionContext } from './trial.ts';
 interface Schedule extends StackService {
   readonly run: StatedRun;
   readonly definition: TaskDefinition;
+  /** Whether the deployment has sent the request, or ignores its failure. */
+  readonly isSettled: boolean;
 }
 
 type Obstacle = Pick<
@@ -94,6 +97,11 @@ function listSchedules(outcome: StackOutcome): readonly Schedule[] {
                 ? { ...run, role: findHandlerRole(world, resource, run) }
                 : run,
             definition,
+            isSettled:
+              isRealTime(world) ||
+              JSON.stringify(getAtPath(resource.properties, run.path)).includes(
+                'ignoreErrorCodesMatching',
+              ),
           };
         }),
       ),
@@ -121,12 +129,15 @@ function beginSchedule(
   schedule: Schedule,
   isSupplied: (finding: Pick<Finding, 'code'>) => boolean,
 ): () => readonly Finding[] {
-  const { stack, logicalId, run } = schedule;
+  const { stack, logicalId, run, isSettled } = schedule;
   const context = createEcsContext(forked, toEnvironmentKey(stack.place));
-  // The deployment itself runs the task of a custom resource, and reports how that ends.
+  // A deployment in containers runs the task of a custom resource, and reports how that ends.
   const isCustom = run.caller === 'custom-resource';
   const { rejection, failures } = isCustom
-    ? { rejection: undefined, failures: [] }
+    ? {
+        rejection: isSettled ? undefined : checkRunRequest(context, run.request).rejection,
+        failures: [],
+      }
     : checkRunRequest(context, run.request);
   const obstacles = [
     ...(isSupplied({ code: 'TASK-NOT-ALLOWED' })
@@ -199,7 +210,7 @@ function describeRejectedRun(schedule: Schedule, message: string): Obstacle {
   const isOverride = message.startsWith('Override for');
   const advice = message.startsWith('No Container Instances')
     ? 'Without a launch type, ECS uses EC2. Set LaunchType to FARGATE.'
-    : 'ECS rejects the RunTask request. Make EcsParameters and the input fit the task definition.';
+    : 'ECS rejects the RunTask request. Make its parameters and overrides fit the task definition.';
   return {
     title: message.replace(/\.$/, ''),
     key: message,

@@ -67,12 +67,16 @@ function rateReader(
 ): Coverage {
   if (reader.kind === 'omitted') return 'unchanged';
   const { stack, result } = reader;
-  const { stackName, operation, duration, parent, changes } = stack;
+  const { stackName, operation, duration, parent, changes, resources } = stack;
   const hasNewProblem = result.diagnosis.some(
     (one) => one.stackName === stackName && isNewFault(one),
   );
   if (hasNewProblem) return 'covered';
-  if (operation === 'UPDATE' && (parent === null ? duration === null : changes === 0))
+  const changesOnlyOutputs = change.kind === 'template' && resources.length === 0;
+  if (
+    operation === 'UPDATE' &&
+    (parent === null || changesOnlyOutputs ? duration === null : changes === 0)
+  )
     return reader.kind === 'task' ? 'covered' : 'unchanged';
   const entry = statuses.get(stack);
   if (entry?.status === 'unaffected') return 'unchanged';

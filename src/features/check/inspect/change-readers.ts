@@ -3,8 +3,13 @@
 import { posix } from 'node:path';
 import { CONFIG_FILES } from '../../../base/common/index.ts';
 import { resolve } from '../../../base/host/index.ts';
+import { expandTarget } from '../../../deploy/targets/expand-target.ts';
 import type { ChangedInput } from '../../../input/discovery/index.ts';
+import { viewStack, walkStack } from '../../../input/language/index.ts';
 import type { ResultDocument, StackResult } from '../../../output/result/index.ts';
+import { findRootStack } from '../../../output/result/index.ts';
+import { listNestedPath } from '../../stacks/index.ts';
+import { readsFiles } from '../select/environment-inputs.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
 import type { CheckedService } from '../simulate/checked-service.ts';
 
@@ -44,11 +49,33 @@ export function listReaders(
         return isRead ? { kind: 'stack', stack, result } : [];
       }),
     );
+    if (simulated.length === 0 && change.kind === 'template')
+      simulated.push(...listNestedReaders(file, check));
     const isOmitted = check.groups.some(({ stacks, app }) =>
       stacks.some((stack) => check.unaffected.includes(stack) && reads(stack, app)),
     );
     return isOmitted ? [...simulated, { kind: 'omitted' } as const] : simulated;
   });
+}
+
+/** The result of a nested stack has no resources if only its outputs changed. */
+function listNestedReaders(file: string, { parts }: CheckedEnvironment): readonly ChangeReader[] {
+  return parts.flatMap(({ group, app, result }) =>
+    (app ? [] : (group?.stacks ?? [])).flatMap((target) => {
+      const root = result.stacks.find(({ stackName }) => stackName === target.stackName);
+      if (root === undefined || !readsFiles(target.template.text)) return [];
+      return walkStack(viewStack(expandTarget(target)))
+        .filter(({ written }) => resolve(written.file) === file)
+        .flatMap(({ path }): ChangeReader | [] => {
+          const stack = result.stacks.find(
+            (one) =>
+              findRootStack(one, result.stacks) === root &&
+              listNestedPath(one.stackName, result.stacks).join() === path.join(),
+          );
+          return stack ? { kind: 'stack', stack, result } : [];
+        });
+    }),
+  );
 }
 
 /** A script that looks like one of the pipeline can be the entry point of an image. */

@@ -179,6 +179,7 @@ function openTemplate(
       ),
       ...(importers.length > 0 && { importers }),
       ...(stack.renamedTo && { renamedTo: stack.renamedTo }),
+      ...(stack.isAttached && { isAttached: true as const }),
       projectExports: project.exports ?? [],
       dependsOn: [...dependsOn, ...sources.map(([, source]) => source.stack)],
       ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),

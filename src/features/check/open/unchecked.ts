@@ -3,7 +3,11 @@ import { assignToStack } from '../../../base/findings/index.ts';
 import { buildRejectedOutcome } from '../../../deploy/documents/rejection.ts';
 import { buildResultDocument, summarizeRuns } from '../../../deploy/documents/result-document.ts';
 import type { Project } from '../../../input/discovery/index.ts';
-import { buildUndeployedResult, type ResultDocument } from '../../../output/result/index.ts';
+import {
+  buildUndeployedResult,
+  type FindingResult,
+  type ResultDocument,
+} from '../../../output/result/index.ts';
 import type { CheckedService } from '../simulate/checked-service.ts';
 import type { StackGroup } from './stack-groups.ts';
 
@@ -24,6 +28,8 @@ export interface PartialResult extends Omit<StackGroup, 'stacks'> {
   readonly group?: StackGroup;
   /** With Docker: all services of an update, or those that started apart from a creation. */
   readonly services?: readonly CheckedService[];
+  /** Warnings about the conflicts that the group has in another reading of the project. */
+  readonly conflicts?: readonly FindingResult[];
   /** Set if an app that calls AWS failed in a run without credentials. */
   readonly access?: MissingAccess;
 }

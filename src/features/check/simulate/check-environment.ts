@@ -19,7 +19,7 @@ import {
   listAbsentServices,
 } from './absent-services.ts';
 import { omitBorrowedStacks } from './borrowed-stacks.ts';
-import { runWithGuesses } from './guessed-links.ts';
+import { runAsDeployed } from './run-as-deployed.ts';
 import { type LocalInputs, type Route, selectRoute } from './select-route.ts';
 import type { StartedOutcome } from './start-services.ts';
 import { describeUnusedStacks, keepEdited } from './unused-stacks.ts';
@@ -116,11 +116,10 @@ export async function simulateEnvironment(opened: OpenedEnvironment): Promise<Ch
   const affected = selectGroups(select?.listSimulated);
   const unaffected = listUnaffected(affected);
   await receiveSignals(); // Until the first deployment, Ctrl-C ends the process at once.
-  const { parts, interrupted, declined, absent } = await runGroups(
+  const { parts, interrupted, declined, absent, undeployed } = await runGroups(
     affected,
     route,
-    project,
-    request,
+    opened,
   );
   const listed = interrupted
     ? project.choices
@@ -142,7 +141,7 @@ export async function simulateEnvironment(opened: OpenedEnvironment): Promise<Ch
     groups,
     baseStacks,
     unaffected,
-    subjects: opened.subjects,
+    subjects: opened.subjects.filter(({ stackName }) => !undeployed.includes(stackName)),
     async findUnaffected() {
       // Whether a start is affected is decided separately.
       const selector =
@@ -180,31 +179,33 @@ function listUnaffected(selection: Selection): StackGroup['stacks'] {
   );
 }
 
-async function runGroups(
-  selection: Selection,
-  { deploy, start }: Route,
-  project: Project,
-  request: CheckRequest,
-) {
+async function runGroups(selection: Selection, route: Route, opened: OpenedEnvironment) {
+  const {
+    project,
+    command: { request },
+  } = opened;
   const groups = [...selection].filter(([, stacks]) => stacks.length > 0);
   const declined: ProjectChoice[] = [];
   const parts: PartialResult[] = [];
   const absent: AbsentService[] = [];
+  const undeployed: string[] = [];
   for (const [index, [whole, stacks]] of groups.entries()) {
     const { stacks: _all, ...group } = whole;
     request.step?.(
       `Simulating ${formatNames(stacks.map(({ stackName }) => stackName))}${project.environment ? ` in ${project.environment}` : ''}`,
       'status',
     );
-    const run = await runWithGuesses({ ...whole, stacks }, deploy, project);
+    const run = await runAsDeployed(whole, stacks, route, opened);
     declined.push(...run.choices);
-    const outcomes: readonly StartedOutcome[] = (await start?.(whole, run)) ?? run.outcomes;
-    for (const { result, interrupted, services } of outcomes) {
+    undeployed.push(...(run.undeployed ?? []));
+    const outcomes: readonly StartedOutcome[] = (await route.start?.(whole, run)) ?? run.outcomes;
+    for (const [position, { result, interrupted, services }] of outcomes.entries()) {
       parts.push({
         ...group,
         group: whole,
         result,
         ...(services && { services }),
+        ...(position === 0 && run.warnings && { conflicts: run.warnings }),
       });
       absent.push(...listAbsentServices(stacks, result));
       if (!interrupted && !lacksRuntime(result)) continue;
@@ -217,8 +218,8 @@ async function runGroups(
         },
       }));
       parts.push(...unreached);
-      return { parts, interrupted, declined, absent };
+      return { parts, interrupted, declined, absent, undeployed };
     }
   }
-  return { parts, interrupted: false, declined, absent };
+  return { parts, interrupted: false, declined, absent, undeployed };
 }

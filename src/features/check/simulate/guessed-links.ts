@@ -9,12 +9,13 @@ import {
 import { findRootName } from '../../../deploy/planning/placeholder-survey.ts';
 import type { Outcome } from '../../../deploy/requests/index.ts';
 import type { Project, ProjectChoice } from '../../../input/discovery/index.ts';
+import type { FindingResult } from '../../../output/result/index.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import { type GroupDeployer, runGroup } from './run-group.ts';
 import { describeProblem } from './unused-stacks.ts';
 
 const listOptional = memoizeWeakly(({ stacks }: Project): readonly string[] =>
-  stacks.flatMap(({ name, isOptional }) => (isOptional ? name : [])),
+  stacks.flatMap(({ name, isOptional, isAttached }) => (isOptional && !isAttached ? name : [])),
 );
 
 /** Also omits the stacks that only those links need. */
@@ -51,7 +52,7 @@ function omitLinks(
 }
 
 /** Keeps the order of `all`. */
-function addDependencies(
+export function addDependencies(
   stacks: readonly LinkedTarget[],
   all: readonly LinkedTarget[],
 ): readonly LinkedTarget[] {
@@ -61,10 +62,14 @@ function addDependencies(
   return all.filter((stack) => needed.has(stack));
 }
 
-interface GroupRun {
+export interface GroupRun {
   readonly stacks: readonly LinkedTarget[];
   readonly outcomes: readonly Outcome[];
   readonly choices: readonly ProjectChoice[];
+  /** The names of the stacks that are taken as not deployed. */
+  readonly undeployed?: readonly string[];
+  /** The conflicts that another reading of the project has. */
+  readonly warnings?: readonly FindingResult[];
 }
 
 /**
@@ -89,14 +94,7 @@ async function omitBrokenProviders(
   project: Project,
 ): Promise<GroupRun> {
   const describe = (name: string) =>
-    listProblems(
-      run,
-      name,
-      project,
-      run.stacks.some(hasGuess)
-        ? 'placeholders replace the outputs that were linked by name'
-        : 'it is left out, because no command deploys it',
-    );
+    listProblems(run, name, project, 'placeholders replace the outputs that were linked by name');
   const broken = listOptional(project).filter((name) => describe(name).length > 0);
   if (broken.length === 0) return run;
   const stacks = omitLinks(run.stacks, project, (_, provider) => broken.includes(provider));
@@ -150,22 +148,27 @@ function hasGuess({ parameterSources = {} }: LinkedTarget): boolean {
   return Object.values(parameterSources).some(({ isGuess }) => isGuess);
 }
 
-function isInterrupted(outcomes: readonly Outcome[]): boolean {
+export function isInterrupted(outcomes: readonly Outcome[]): boolean {
   return outcomes.some(({ interrupted }) => interrupted);
 }
 
-/** Identifies the errors of a stack and its nested stacks. */
-function listErrors({ stacks, outcomes }: GroupRun, root: LinkedTarget): readonly string[] {
+/** Includes those of its nested stacks. */
+export function listOwnFindings(
+  { stacks, outcomes }: GroupRun,
+  root: LinkedTarget,
+): readonly FindingResult[] {
   return outcomes
     .flatMap(({ result }) => result.diagnosis)
-    .filter(
-      ({ severity, stackName }) =>
-        severity === 'error' && findRootName(stackName, stacks) === root.stackName,
-    )
-    .map(({ code, logicalId }) => `${code} ${logicalId}`);
+    .filter(({ stackName }) => findRootName(stackName, stacks) === root.stackName);
 }
 
-function listProblems(
+function listErrors(run: GroupRun, root: LinkedTarget): readonly string[] {
+  return listOwnFindings(run, root).flatMap(({ severity, code, logicalId }) =>
+    severity === 'error' ? `${code} ${logicalId}` : [],
+  );
+}
+
+export function listProblems(
   { outcomes }: GroupRun,
   stackName: string,
   { stacks }: Project,

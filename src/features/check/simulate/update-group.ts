@@ -1,6 +1,7 @@
 import { leadsOutside, relative } from '../../../base/host/index.ts';
 import { annotateFindings } from '../../../deploy/documents/finding-list.ts';
 import { selectAffectedStacks } from '../../../deploy/planning/affected-stacks.ts';
+import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
 import {
   type CheckRequest,
   type Outcome,
@@ -28,6 +29,7 @@ import type { StackGroup } from '../open/stack-groups.ts';
 import type { MissingAccess, PartialResult } from '../open/unchecked.ts';
 import { describeStack, readsFiles } from '../select/environment-inputs.ts';
 import type { Ancestors } from './ancestors.ts';
+import { keepAttachments } from './attachments-only.ts';
 import { type Attempt, type DeployedVersions, updateDeployed } from './earlier-base.ts';
 import { locateRemovedResources } from './removed-resources.ts';
 import { markRun } from './results/mark-run.ts';
@@ -284,21 +286,30 @@ export function findGroup(
   groups: readonly StackGroup[],
   stacks: readonly StackTarget[],
 ): StackGroup | undefined {
-  return groups.find((one) => stacks.every((stack) => one.stacks.includes(stack)));
+  const find = (isSame: (a: StackTarget, b: StackTarget) => boolean): StackGroup | undefined =>
+    groups.find((one) => stacks.every((stack) => one.stacks.some((own) => isSame(own, stack))));
+  // Another reading of a group deploys copies of its stacks.
+  return (
+    find(Object.is) ??
+    find((a, b) => a.stackName === b.stackName && a.template.file === b.template.file)
+  );
 }
 
 /** A stack of the group that is unaffected, or that was rejected, is left out on both sides. */
 export function narrowBase(
   { stacks, unreadable, access }: GroupBase,
   group: StackGroup | undefined,
-  head: readonly StackTarget[],
+  head: readonly LinkedTarget[],
 ): GroupBase {
   const has = (all: readonly StackTarget[], name: string) =>
     all.some(({ stackName }) => stackName === name);
   return {
-    stacks: stacks.filter(
-      ({ stackName }) => has(head, stackName) || !has(group?.stacks ?? [], stackName),
-    ),
+    stacks: stacks
+      .filter(({ stackName }) => has(head, stackName) || !has(group?.stacks ?? [], stackName))
+      .map((old) => {
+        const faulty = head.find((next) => isSameStack(old, next))?.faultyResources;
+        return faulty ? keepAttachments(old, faulty) : old;
+      }),
     unreadable: unreadable.filter(({ stackNames }) => stackNames.some((name) => has(head, name))),
     access,
   };

@@ -1,6 +1,6 @@
 // Joins the findings of `check` that fit the evidence with the findings of the evidence itself.
 
-import { type Finding, isErrorFinding, omitSuffixes } from '../../../base/findings/index.ts';
+import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import {
   findOwningStack,
@@ -8,6 +8,7 @@ import {
   getFaults,
   type StackResult,
 } from '../../../output/result/index.ts';
+import { listNestedPath } from '../../stacks/index.ts';
 import {
   isSameFault,
   listFailures,
@@ -63,23 +64,6 @@ export function rankCheckedFiles(
       failures,
     );
   });
-}
-
-/** Lists the logical IDs that lead from the root to a stack. */
-function listNestedPath(stackName: string, stacks: readonly StackResult[]): readonly string[] {
-  const own = stacks.find((one) => one.stackName === stackName);
-  const parent = stacks.find((one) =>
-    own
-      ? (one.stackId ?? one.stackName) === own.parent
-      : one.stackName === findOwningStack({ stackName }, stacks),
-  );
-  if (parent === undefined) return [];
-  const resource = parent.resources.find(
-    ({ physicalId }) => physicalId && physicalId === own?.stackId,
-  );
-  // A stack that never started has no resource, but its name has the logical ID.
-  const id = resource?.logicalId ?? omitSuffixes(stackName).split('-').at(-1) ?? '';
-  return [...listNestedPath(parent.stackName, stacks), id];
 }
 
 /** A fault replaces the finding of its symptom if it is confirmed, or if that finding says nothing. */

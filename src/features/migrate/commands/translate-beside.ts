@@ -176,7 +176,7 @@ function bindSecrets(
 }
 
 /**
- * Uses the public subnets of the VPC. With a gateway but too few of them, the owner can add some.
+ * Uses the public subnets of the VPC. If it has a gateway but none of them, they can be in another stack.
  *
  * @param closed - The subnets of a VPC that has no internet gateway
  */
@@ -187,6 +187,8 @@ function placeLoadBalancer(
 ): TranslatedService['loadBalancer'] {
   if (!('name' in loadBalancer.subnets)) return loadBalancer;
   const byZone = new Map(open.map((one) => [one.properties['AvailabilityZone'], one.physicalId]));
-  const subnets = byZone.size > 1 ? toStrings([...byZone.values()]) : closed;
-  return subnets && subnets.length > 1 ? { ...loadBalancer, subnets } : loadBalancer;
+  const subnets = byZone.size > 0 ? toStrings([...byZone.values()]) : closed;
+  return subnets && (byZone.size > 0 || subnets.length > 1)
+    ? { ...loadBalancer, subnets }
+    : loadBalancer;
 }

@@ -23,6 +23,13 @@ const MISSING_GATEWAY: Blocker = {
   hint: 'Add an internet gateway and two public subnets to the source. If another stack has them, set "alb_subnets" to their IDs.',
 };
 
+const MISSING_SUBNET: Blocker = {
+  key: 'alb_subnets',
+  message:
+    'The load balancer needs public subnets in two Availability Zones, but the VPC of the source has them in one.',
+  hint: 'Add a public subnet in another zone to the source. If another stack has one, set "alb_subnets" to the IDs of both.',
+};
+
 const MISSING_KEY: Blocker = {
   key: 'secrets_kms_keys',
   message: 'The new execution role cannot read a secret of the source.',
@@ -74,9 +81,11 @@ export async function proveTemplate(
     unchecked === undefined &&
     earlier.some(({ code, severity }) => code === 'TASK-CANNOT-REACH' && severity === 'error');
   const failed = earlier.filter(({ severity }) => severity === 'error');
-  const lacksGateway =
-    placed.loadBalancer.subnets === placed.network.subnets &&
+  const { subnets } = placed.loadBalancer;
+  const lacksSubnets =
+    subnets !== model.loadBalancer.subnets &&
     failed.some(({ logicalId }) => logicalId === 'LoadBalancer');
+  const isClosed = subnets === placed.network.subnets;
   const lacksKey =
     placed.container.secrets.length > 0 && failed.some(({ code }) => code === 'TASK-NOT-ALLOWED');
   return {
@@ -84,7 +93,8 @@ export async function proveTemplate(
     unchecked,
     unrouted: [
       lacksRoute && MISSING_ROUTE,
-      lacksGateway && MISSING_GATEWAY,
+      lacksSubnets && isClosed && MISSING_GATEWAY,
+      lacksSubnets && !isClosed && Array.isArray(subnets) && subnets.length < 2 && MISSING_SUBNET,
       lacksKey && MISSING_KEY,
     ].flatMap((one) => one || []),
   };

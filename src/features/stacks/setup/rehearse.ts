@@ -4,6 +4,7 @@ import type { Stack } from '../../../cloudformation/engine/index.ts';
 import { findStack } from '../../../cloudformation/engine/index.ts';
 import type { StackOutcome } from '../../../deploy/outcomes/stack-outcome.ts';
 import { getLiveStack } from '../../../deploy/outcomes/stack-outcome.ts';
+import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import {
   deployInFork,
@@ -82,13 +83,33 @@ export async function markProvisionalStacks(
     targets.map((one) => (created.includes(one) ? { ...one, isProvisional: isMarked(one) } : one));
   const unmarked = mark(() => false);
   const { invent, runtime, assumeExisting } = context.request;
-  if (created.length === 0 || !invent || runtime !== 'docker' || assumeExisting) return unmarked;
+  const mayMark = invent && runtime === 'docker' && !assumeExisting;
+  const isAddition = ({ isAttached, isAdded }: LinkedTarget): boolean =>
+    Boolean(isAttached && isAdded);
+  if (!created.some((one) => mayMark || isAddition(one))) return unmarked;
   const predicted = await predictWithoutContainers(context, unmarked);
   if (predicted === undefined) return unmarked;
   const roots = predicted.results.filter(({ parent }) => parent === null);
   const faulty = predicted.findings
     .filter(isCreationError)
     .map((one) => findOwningStack(one, roots));
+  const broken = created.find(
+    (one) =>
+      isAddition(one) &&
+      predicted.findings.some(
+        (found) => found.severity === 'error' && findOwningStack(found, roots) === one.stackName,
+      ),
+  );
+  if (broken) {
+    context.request.note?.(
+      `Stack ${broken.stackName} adds to what a service uses, but it has an error and is left out`,
+    );
+    return markProvisionalStacks(
+      context,
+      targets.filter((one) => one !== broken),
+    );
+  }
+  if (!mayMark) return unmarked;
   return mark(
     ({ stackName }) =>
       faulty.includes(stackName) || roots.every((one) => one.stackName !== stackName),

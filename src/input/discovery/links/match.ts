@@ -48,6 +48,15 @@ export function matchProvider(
     const covered = needs.filter((need) => offered.has(toKey(need)));
     if (covered.length <= (best?.covered.length ?? 0)) continue;
     if (cost > 0 && completeBindings(variables, bindings) === undefined) continue;
+    // No stack imports its own export, so these values would give it the name of its provider.
+    if (
+      cost > 0 &&
+      covered.some(
+        (need) =>
+          need.kind === 'export' && provider.needs.some((own) => toKey(own) === toKey(need)),
+      )
+    )
+      continue;
     best = { provider, covered, bindings, cost };
     if (covered.length === needs.length) break;
   }

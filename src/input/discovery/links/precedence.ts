@@ -5,7 +5,7 @@ import type { StackInterface } from './stack-interface.ts';
 import { getDeclaration, resolvePattern, type Variables } from './variables.ts';
 
 /** Whether a command deploys the stack, or a configuration names it. */
-export function isStated({ parsed }: StackInterface): boolean {
+export function isStated({ parsed }: Pick<StackInterface, 'parsed'>): boolean {
   return parsed.deployment !== undefined || !parsed.isNameDerived || parsed.isRenamed === true;
 }
 

@@ -1,4 +1,5 @@
 import { getAtPath, type JsonObject, type JsonValue, toArray } from '../../../base/common/index.ts';
+import { listParents } from './attachments.ts';
 import type { Evaluator } from './evaluate.ts';
 import type { Pattern } from './patterns.ts';
 
@@ -10,6 +11,12 @@ export interface ResourceName {
 }
 
 type WrittenName = readonly [ResourceName['relation'], ResourceName['noun'], JsonValue | undefined];
+
+/** What the attachments of each AWS service can refer to by name. */
+const NAMED_PARENTS: ReadonlyMap<string | undefined, ResourceName['noun']> = new Map([
+  ['IAM', 'role'],
+  ['ECS', 'cluster'],
+]);
 
 export function listResourceNames(
   type: string,
@@ -53,12 +60,9 @@ function listWrittenNames(type: string, properties: JsonObject): readonly Writte
       return [['creates', 'log group', properties['LogGroupName']]];
     case 'AWS::IAM::Role':
       return [['creates', 'role', properties['RoleName']]];
-    case 'AWS::IAM::RolePolicy':
-      return [['extends', 'role', properties['RoleName']]];
-    case 'AWS::IAM::Policy':
-    case 'AWS::IAM::ManagedPolicy':
-      return toArray(properties['Roles']).map((role) => ['extends', 'role', role]);
-    default:
-      return [];
+    default: {
+      const noun = NAMED_PARENTS.get(type.split('::')[1]);
+      return noun ? listParents(type, properties).map((one) => ['extends', noun, one]) : [];
+    }
   }
 }

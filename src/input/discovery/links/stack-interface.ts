@@ -2,6 +2,7 @@
 
 import {
   getMember,
+  getOwnMember,
   isObject,
   type JsonValue,
   toArray,
@@ -9,6 +10,7 @@ import {
 } from '../../../base/common/index.ts';
 import {
   expandStack,
+  listReferencedNames,
   parseIntrinsic,
   readParameters,
   type StackEntry,
@@ -19,6 +21,7 @@ import {
   walkStack,
 } from '../../language/index.ts';
 import type { ParsedStack } from '../model.ts';
+import { listParents } from './attachments.ts';
 import { type Evaluator, toKnownName, toPatternOptions } from './evaluate.ts';
 import { type Pattern, toPattern } from './patterns.ts';
 import { listResourceNames, type ResourceName } from './resource-names.ts';
@@ -49,6 +52,11 @@ export interface StackInterface {
   readonly needs: SharedName[];
   readonly claims: Claim[];
   readonly names: ResourceName[];
+  /** Those of `needs` that its resources attach to. */
+  readonly parents: SharedName[];
+  /** The parameters that name what its resources attach to. */
+  readonly parentParameters: string[];
+  readonly nestedTexts: string[];
 }
 
 export interface InterfaceContext {
@@ -98,6 +106,9 @@ export function readInterface(parsed: ParsedStack, context: InterfaceContext): S
     needs: [],
     claims: [],
     names: [],
+    parents: [],
+    parentParameters: [],
+    nestedTexts: [],
   };
   const root = viewStack(
     expandStack(parsed.template, parsed.parameters, context.sources),
@@ -139,10 +150,7 @@ function listReferences(
 }
 
 function readStack(view: StackView, found: StackInterface): void {
-  const evaluator: Evaluator = {
-    testCondition: view.testCondition,
-    toName: (value) => toKnownName(view.evaluate(value)),
-  };
+  const evaluator = toEvaluator(view);
   const [resources, outputs] = [view.listResources(), view.listOutputs()];
   const declarations = [...resources, ...outputs].map(({ declaration }) => declaration);
   collectNeeds([declarations, view.template.body['Globals'] ?? null], evaluator, found.needs);
@@ -152,6 +160,35 @@ function readStack(view: StackView, found: StackInterface): void {
     if (pattern !== undefined) found.claims.push({ what: 'export name', isName: true, pattern });
   }
   for (const resource of resources) readResource(resource, evaluator, found);
+  if (view.parent) found.nestedTexts.push(view.written.text);
+  readParents(
+    resources.flatMap(({ type, properties }) => listParents(type, properties)),
+    view,
+    found,
+  );
+}
+
+/** Follows a parameter of a nested stack to the value that it receives. */
+function readParents(values: JsonValue, view: StackView, found: StackInterface): void {
+  collectNeeds(values, toEvaluator(view), found.parents);
+  for (const name of listReferencedNames(values)) {
+    const declared = getOwnMember(view.written.body['Parameters'], name);
+    if (declared === undefined) continue;
+    if (view.parent) {
+      const passed = getOwnMember(view.parent.resource.properties['Parameters'], name);
+      readParents(passed ?? null, view.parent.view, found);
+    } else if (String(getMember(declared, 'Type')).startsWith('AWS::SSM::'))
+      add(
+        found.parents,
+        'ssm',
+        found.parameters.get(name) ?? toPattern(found.parsed.parameters[name] ?? ''),
+      );
+    else found.parentParameters.push(name);
+  }
+}
+
+function toEvaluator({ testCondition, evaluate }: StackView): Evaluator {
+  return { testCondition, toName: (value) => toKnownName(evaluate(value)) };
 }
 
 function readResource(

@@ -4,8 +4,9 @@ import {
   isInEffect,
   KEPT_PROPERTIES,
 } from '../../../../cloudformation/resources/index.ts';
+import type { LintResource } from '../../check-resources.ts';
 import { toPropertyPath } from '../../problems.ts';
-import type { LintRule } from '../../rule.ts';
+import type { LintProblem, LintRule } from '../../rule.ts';
 
 /** Reports a property that an update drops from the template, but not from the service. */
 export const keptPropertyRule: LintRule = {
@@ -25,6 +26,19 @@ export const keptPropertyRule: LintRule = {
             path: toPropertyPath(service.logicalId),
             title: `${service.logicalId} keeps its ${kept.path.at(-1)}, although the template no longer sets it`,
             hint: formatResetHint(kept),
+            ...(kept.path[0] === 'CapacityProviderStrategy' && describeLaunchType(service)),
           })),
       ),
 };
+
+/** The change set calls the replacement conditional. Only one record shows it, so this is no error. */
+function describeLaunchType({ logicalId, properties }: LintResource): LintProblem | undefined {
+  if (properties['LaunchType'] === undefined) return undefined;
+  const isNamed = properties['ServiceName'] !== undefined;
+  return {
+    ...(isNamed && { code: 'MAY-BE-REJECTED' }),
+    path: toPropertyPath(logicalId, 'LaunchType'),
+    title: `CloudFormation may replace ${logicalId}, because a launch type takes the place of its CapacityProviderStrategy`,
+    hint: `${isNamed ? 'A replacement fails with "already exists", because the service has a fixed ServiceName. ' : ''}Without a replacement, the service keeps its strategy. Name the new capacity in CapacityProviderStrategy instead, or create a new service under another ${isNamed ? 'ServiceName' : 'logical ID'}.`,
+  };
+}

@@ -1,0 +1,117 @@
+import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import type { Outcome } from '../../../deploy/requests/outcomes.ts';
+import type { Project, ProjectFiles } from '../../../input/discovery/index.ts';
+import type { FindingResult } from '../../../output/result/index.ts';
+import { keepAttachments } from './attachments-only.ts';
+import { type GroupRun, isInterrupted, listOwnFindings, listProblems } from './guessed-links.ts';
+import { selectOutcomes } from './results/select-outcomes.ts';
+import { type GroupDeployer, runGroup } from './run-group.ts';
+import { describeProblem } from './unused-stacks.ts';
+
+// Keeps an old fault in a stack that only adds to what a service uses from affecting that service.
+
+/** What the runs of one group share. */
+export interface GroupContext {
+  readonly project: Project;
+  readonly files: ProjectFiles;
+  readonly deploy: GroupDeployer;
+  /** The stacks of the base, if there is one. */
+  readonly before: readonly LinkedTarget[] | undefined;
+  /** The templates that a command deploys or the configuration lists, in either version. */
+  readonly stated: readonly string[];
+  /** Whether an account says which stacks are deployed. */
+  readonly hasFacts: boolean;
+  /** Whether its template, its nested templates or its values differ from those of the base. */
+  isChanged(stack: LinkedTarget): boolean;
+}
+
+/**
+ * Runs a group again with only the attachments of each such stack, and then without the stack. Its
+ * own result counts only if the change edits it, or if the project has it checked.
+ */
+export async function isolateAttachedFaults(
+  first: GroupRun,
+  context: GroupContext,
+): Promise<GroupRun> {
+  const { project, deploy } = context;
+  const isIncidental = (stack: LinkedTarget): boolean =>
+    stack.isAttached === true &&
+    !context.isChanged(stack) &&
+    project.stacks.some(({ name, isOptional }) => name === stack.stackName && isOptional);
+  let run = first;
+  const kept: Outcome[] = [];
+  while (!isInterrupted(run.outcomes)) {
+    const { stacks, outcomes, choices } = run;
+    const broken = stacks.find((one) => one.isAttached && hasOldFault(one, run, context));
+    if (broken === undefined) break;
+    const isWhole = broken.faultyResources === undefined;
+    if (isWhole && !isIncidental(broken))
+      kept.push(...selectOutcomes(outcomes, (name) => name === broken.stackName));
+    const faulty = listOwnFindings(run, broken).flatMap(({ severity, logicalId }) =>
+      severity === 'error' ? (logicalId ?? []) : [],
+    );
+    const next = isWhole
+      ? stacks.map((one) => (one === broken ? keepAttachments(one, faulty) : one))
+      : omitStack(stacks, broken);
+    const effect = isWhole ? 'only what it adds to other stacks is used' : 'it is left out';
+    run = {
+      stacks: next,
+      outcomes: await runGroup(next, deploy),
+      choices: [...choices, ...listProblems(run, broken.stackName, project, effect)],
+    };
+  }
+  const { stacks } = run;
+  if (run === first && !stacks.some(isIncidental)) return run;
+  const advice = stacks
+    .filter(isIncidental)
+    .flatMap((stack) =>
+      listOwnFindings(run, stack).filter(
+        (one) => one.severity !== 'error' && !isCausedByChange(one, stack, context),
+      ),
+    );
+  const outcomes = selectOutcomes(
+    run.outcomes,
+    (name) => !stacks.some((one) => one.stackName === name && one.faultyResources),
+    advice,
+  );
+  return { ...run, outcomes: [...kept, ...outcomes] };
+}
+
+export function omitStack(
+  stacks: readonly LinkedTarget[],
+  omitted: LinkedTarget,
+): readonly LinkedTarget[] {
+  return stacks
+    .filter(({ stackName }) => stackName !== omitted.stackName)
+    .map(({ dependsOn = [], parameterSources = {}, ...stack }) => ({
+      ...stack,
+      dependsOn: dependsOn.filter((name) => name !== omitted.stackName),
+      parameterSources: Object.fromEntries(
+        Object.entries(parameterSources).filter(([, one]) => one.stack !== omitted.stackName),
+      ),
+    }));
+}
+
+function hasOldFault(stack: LinkedTarget, run: GroupRun, context: GroupContext): boolean {
+  return (
+    describeProblem(
+      run.outcomes.map(({ result }) => result),
+      stack.stackName,
+    ) !== undefined &&
+    !listOwnFindings(run, stack).some(
+      (one) => one.severity === 'error' && isCausedByChange(one, stack, context),
+    )
+  );
+}
+
+/** A stack that the change links for the first time is created, which makes its old faults look new. */
+function isCausedByChange(
+  { introduced }: FindingResult,
+  stack: LinkedTarget,
+  { before = [], isChanged }: GroupContext,
+): boolean {
+  return (
+    introduced === true &&
+    (isChanged(stack) || before.some(({ stackName }) => stackName === stack.stackName))
+  );
+}

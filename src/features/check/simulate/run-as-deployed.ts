@@ -1,0 +1,57 @@
+// Runs a group, and corrects the guesses of discovery that its result contradicts.
+
+import { memoize } from '../../../base/common/index.ts';
+import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import { isStated } from '../../../input/discovery/index.ts';
+import type { OpenedEnvironment } from '../open/open-environment.ts';
+import type { StackGroup } from '../open/stack-groups.ts';
+import { readsFiles } from '../select/environment-inputs.ts';
+import type { GroupContext } from './attached-faults.ts';
+import { type GroupRun, runWithGuesses } from './guessed-links.ts';
+import type { Route } from './select-route.ts';
+/** @param stacks - Those of the group that are simulated */
+export async function runAsDeployed(
+  group: StackGroup,
+  stacks: StackGroup['stacks'],
+  { deploy, updater }: Route,
+  { project, mode, command: { loaded, base } }: OpenedEnvironment,
+): Promise<GroupRun> {
+  const run = await runWithGuesses({ ...group, stacks }, deploy, project);
+  // A CDK app states its stacks and their order.
+  if (group.app || stacks.length < 2) return run;
+  const [{ isolateAttachedFaults }, { tryOtherReadings }, { readFootprint }] = await Promise.all([
+    import('./attached-faults.ts'),
+    import('./readings.ts'),
+    import('../../../deploy/planning/stack-footprint.ts'),
+  ]);
+  const before = base && updater?.getBaseStacks(group);
+  const describe = (stack: LinkedTarget): string =>
+    JSON.stringify([
+      stack.template.text,
+      stack.parameters,
+      readsFiles(stack.template.text) &&
+        readFootprint(stack, () => undefined).nested.map(({ text }) => text),
+    ]);
+  const isChanged = memoize((name: string): boolean => {
+    const [old, next] = [before, stacks].map((all) =>
+      all?.find(({ stackName }) => stackName === name),
+    );
+    const path = project.stacks.find((one) => one.name === name)?.template ?? '';
+    if (base === undefined || next === undefined) return false;
+    return old
+      ? describe(old) !== describe(next)
+      : !next.isAttached || base.files.read(path) !== loaded.files.read(path);
+  });
+  const context: GroupContext = {
+    project,
+    files: loaded.files,
+    deploy,
+    before,
+    stated: [project, base?.project]
+      .flatMap((one) => one?.linking?.inputs ?? [])
+      .flatMap((parsed) => (isStated({ parsed }) ? parsed.stack.template : [])),
+    hasFacts: mode.kind === 'account',
+    isChanged: ({ stackName }) => isChanged(stackName),
+  };
+  return tryOtherReadings(run.stacks, await isolateAttachedFaults(run, context), context);
+}

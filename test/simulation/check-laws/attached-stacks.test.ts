@@ -1,0 +1,119 @@
+// @slow
+// Moving a resource that attaches to another into a stack of its own changes no verdict.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  ATTACHMENTS,
+  createResources,
+  deployInOrder,
+  ref,
+  resource,
+  splitIntoStacks,
+} from '../../support/attached-project.ts';
+import { checkProject, checkPullRequest, createChooser } from '../../support/generated-project.ts';
+import { listSeeds, SEEDS } from '../../support/seeds.ts';
+
+const OLD_FAULTS = {
+  'an unknown reference': resource('SQS::Queue', { QueueName: ref('Nothing') }),
+  'an unknown property': resource('SQS::Queue', { Color: 'red' }),
+  'a failing resource': resource('EC2::Subnet', { VpcId: ref('Vpc'), CidrBlock: '192.168.0.0/24' }),
+  'a failing attachment': resource('EC2::VPCEndpoint', { VpcId: ref('Vpc'), Color: 'red' }),
+};
+
+for (const seed of listSeeds(SEEDS / 16)) {
+  const { one } = createChooser(seed);
+  const moved = ATTACHMENTS[seed % ATTACHMENTS.length];
+  const [egress, link, name] = [
+    one(['route', 'endpoints'] as const),
+    one(['export', 'ssm']),
+    one(['extras', 'zone']),
+  ];
+  test(`${moved} counts in a stack of its own: ${egress}, ${link}, ${name}, seed ${seed}`, async (t) => {
+    const resources = createResources(egress);
+    const { [moved]: _, ...lacking } = resources;
+    const places = { [one(ATTACHMENTS)]: 'second', [moved]: name };
+    const run = async (files) => (await checkProject(t, files)).result.verdict;
+    assert.equal(await run(splitIntoStacks(resources, {}, link)), 'stable');
+    assert.equal(await run(splitIntoStacks(resources, places, link)), 'stable');
+    assert.notEqual(await run(splitIntoStacks(lacking, places, link)), 'stable');
+  });
+}
+
+for (const [title, Old] of Object.entries(OLD_FAULTS))
+  test(`${title} in such a stack neither blocks the service nor hides a new fault`, async (t) => {
+    const build = (edit = (_resources): unknown => undefined) => {
+      const resources = { ...createResources(), Old };
+      edit(resources);
+      return splitIntoStacks(resources, { Ingress: 'extras', Old: 'extras' });
+    };
+    const gate = async (edit) => (await checkPullRequest(t, build(), build(edit), '--strict')).code;
+    assert.equal((await checkProject(t, build())).code, 0);
+    assert.equal(await gate((all) => (all.Task.Properties.Memory = '1024')), 0);
+    assert.notEqual(await gate((all) => (all.Task.Properties.Memory = '100')), 0);
+    const closed = await checkPullRequest(
+      t,
+      build(),
+      build((all) => Object.assign(all.Ingress.Properties, { FromPort: 9, ToPort: 9 })),
+    );
+    assert.notEqual(closed.code, 0);
+    const sound = build((all) => {
+      all.Old = resource('EC2::RouteTable', { VpcId: ref('Vpc') });
+    });
+    assert.notEqual(
+      (await checkPullRequest(t, sound, { ...sound, 'extras.json': build()['extras.json'] })).code,
+      0,
+    );
+  });
+
+test('a stack is left out if the commands omit it, or if it is for another environment', async (t) => {
+  const files = splitIntoStacks(createResources(), { Egress: 'routes' });
+  const run = async (all) => (await checkProject(t, all)).code;
+  assert.equal(await run({ ...files, ...deployInOrder('platform', 'routes', 'web') }), 0);
+  assert.equal(await run({ ...files, 'overcast-cfn.yml': 'region: us-east-1' }), 0);
+  assert.equal(await run({ ...files, ...deployInOrder('platform', 'web') }), 1);
+  assert.equal(
+    await run(
+      splitIntoStacks(createResources(), {
+        Egress: 'routes-dev',
+        Task: 'web-prod',
+        Service: 'web-prod',
+      }),
+    ),
+    1,
+  );
+});
+
+test('a rule that needs the stack of the service follows it', async (t) => {
+  const resources = createResources();
+  resources.Database = resource('RDS::DBInstance', {
+    Engine: 'postgres',
+    DBInstanceClass: 'db.t4g.micro',
+    AllocatedStorage: '20',
+    MasterUsername: 'shop',
+    ManageMasterUserPassword: true,
+    DBSubnetGroupName: ref('Subnets'),
+    VPCSecurityGroups: [ref('Shared')],
+  });
+  resources.Subnets = resource('RDS::DBSubnetGroup', {
+    DBSubnetGroupDescription: 'shop',
+    SubnetIds: [ref('A'), ref('B')],
+  });
+  resources.Task.Properties.ContainerDefinitions[0].Environment = [
+    { Name: 'DB_HOST', Value: { 'Fn::GetAtt': ['Database', 'Endpoint.Address'] } },
+  ];
+  const places = { Database: 'web', Tasks: 'web', Ingress: 'web', Access: 'access' };
+  const isBlocked = async () =>
+    (await checkProject(t, splitIntoStacks(resources, places))).result.diagnosis.some(
+      ({ code }) => code === 'CONNECTION-BLOCKED',
+    );
+  assert.equal(await isBlocked(), true);
+  resources.Access = resource('EC2::SecurityGroupIngress', {
+    IpProtocol: 'tcp',
+    FromPort: 5432,
+    ToPort: 5432,
+    GroupId: ref('Shared'),
+    SourceSecurityGroupId: ref('Tasks'),
+  });
+  assert.equal(await isBlocked(), false);
+});
