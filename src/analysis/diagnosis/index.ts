@@ -20,7 +20,7 @@ export { suggestDeleteFixes } from './fixes/failed-delete.ts';
 export { replacePhysicalIds } from './logical-names.ts';
 export { diagnose, diagnoseFailure } from './stack/diagnose.ts';
 export { createServiceDownFinding } from './stack/failure-finding.ts';
-export { summarizeReason } from './stack/failure-wording.ts';
+export { getGeneralHint, summarizeReason } from './stack/failure-wording.ts';
 export {
   createClusterProblemFinding,
   createDaemonLostFinding,

@@ -16,6 +16,8 @@ export const HANG_THRESHOLD = 3;
 export const IDLE_MS = 10 * MINUTE_MS;
 /** A deployment that has no lasting task after this long is not about to succeed. */
 const OVERDUE_MS = 30 * MINUTE_MS;
+/** How long the tasks of an update can go on failing in its rollback. */
+const LINGERING_MS = 5 * MINUTE_MS;
 /** A deployment can be dated slightly before the stack event that announces it. */
 export const CLOCK_SKEW_MS = 500;
 /** ECS reports these once for each task that it replaces. */
@@ -139,8 +141,11 @@ export function selectAwaited(service: ObservedService, wait: Wait): ObservedSer
   const failedTasks = isNew ? (primary?.failedTasks ?? 0) : failed.length;
   // The tasks of the failed update can still fail after the rollback has begun.
   const isClean = failed.length + failedTasks === 0;
+  const isUndated = readObjects(service.response, 'events').some((one) => one['isUndated']);
+  const mayBeOfUpdate = (atMs: number): boolean =>
+    !wait.isRollback || !lacksTasks(service) || (!isUndated && atMs < sinceMs + LINGERING_MS);
   const events = service.events.filter(
-    ({ kind, atMs }) => atMs > sinceMs && !(isClean && isAboutTask(kind)),
+    ({ kind, atMs }) => atMs > sinceMs && !(isClean && isAboutTask(kind) && mayBeOfUpdate(atMs)),
   );
   const tasks = own.map((task) => ({
     ...task,
@@ -255,4 +260,9 @@ export function findBlockedDeployment({ response, view }: ObservedService): Fail
   if (!isRolling || !isUntouched || !isBlocked) return undefined;
   const because = `No task can start or stop with MaximumPercent ${maximum} and MinimumHealthyPercent ${minimum} at a desired count of ${desiredCount}`;
   return { kind: 'holds', certainty: 'proven', because };
+}
+
+/** Whether only its events can show that tasks fail. */
+export function lacksTasks({ response, view }: ObservedService): boolean {
+  return response['runningCount'] === undefined && view.tasks.length === 0;
 }

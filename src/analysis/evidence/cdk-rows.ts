@@ -87,7 +87,7 @@ export function parseCdkRows(lines: readonly string[]): readonly PrintedEvent[] 
     if (found === undefined) continue;
     const hasFailed = (completeStatus(found.status) ?? found.status).endsWith('_FAILED');
     // Below the progress bar, the reason for a failure is on the next line.
-    const next = hasFailed && !found.isCounted && !parsed[index + 1] ? lines[index + 1] : '';
+    const next = hasFailed && !parsed[index + 1] ? lines[index + 1] : '';
     const row = { ...found, reason: found.reason || (next ?? '').trim() };
     // A failure is printed again at the end, under its logical ID instead of its path.
     const key = [row.time, row.status, row.type, hasFailed ? row.reason : row.logicalId].join('|');

@@ -1,4 +1,5 @@
 /** Divides the tasks and events of a service between an update and its rollback. */
+
 import { extractName, type JsonObject } from '../../base/common/index.ts';
 import { getEventRank } from '../../base/events/index.ts';
 import { parseEventKind } from '../../base/messages/index.ts';
@@ -7,6 +8,7 @@ import {
   CLOCK_SKEW_MS,
   hasTaskFailed,
   isAboutTask,
+  lacksTasks,
   selectAwaited,
 } from './awaited-deployment.ts';
 import { readObjects, readStringField, readTimestamp } from './fields.ts';
@@ -59,7 +61,10 @@ export function findServiceRollback(
     return undefined;
   const restored = service.events.find(({ kind }) => kind === 'rolling-back');
   const startMs = Math.min(start ? wait.sinceMs : Infinity, restored?.atMs ?? Infinity);
-  const awaited = selectAwaited(service, wait).view.tasks;
+  const {
+    view: { tasks: awaited },
+    events: awaitedEvents,
+  } = selectAwaited(service, wait);
   const ofRollback = tasks.filter((task) => awaited.some((it) => it.taskId === getTaskId(task)));
   const earlier = tasks.filter((task) => !ofRollback.includes(task));
   const isRestored = Boolean(restored) || stackEvents.some((it) => isFinal(it) && !isFailed(it));
@@ -71,13 +76,21 @@ export function findServiceRollback(
   const primary = readObjects(service.response, 'deployments')
     .slice(0, 1)
     .filter((item) => start && isCreatedByRollback(item, operation, wait.sinceMs));
-  const isClean = !awaited.some(hasTaskFailed);
+  const isClean =
+    !awaited.some(hasTaskFailed) &&
+    !(lacksTasks(service) && awaitedEvents.some(({ kind }) => isAboutTask(kind)));
   const findOwner = createOwnerFinder(ofUpdate, [...foreign, ...primary]);
+  // An event without a time explains the failure of the update, if the evidence has one.
+  const hasUpdateFailed = operation.events.some(
+    (one) => one['LogicalResourceId'] === logicalId && isFailed(one),
+  );
   // Events of one instant keep their order, so the first about the rollback's tasks starts it.
   const first = events.findIndex((event) => {
     const atMs = readTimestamp(event, 'createdAt');
     const isNamed = getKind(event) === 'started-tasks' && findOwner(event) === 'other';
-    return atMs > startMs || (isNamed && atMs >= startMs - CLOCK_SKEW_MS);
+    const isUnplaced =
+      event['isUndated'] && start && (!hasUpdateFailed || findOwner(event) === 'other');
+    return atMs > startMs || isUnplaced || (isNamed && atMs >= startMs - CLOCK_SKEW_MS);
   });
   const isLater = (index: number) => first >= 0 && index >= first;
   const otherEvents = events.filter((event, index) => {

@@ -19,7 +19,27 @@ const LEADING_TIME =
 export function parseTextRows(text: string): readonly JsonObject[] {
   const { items, rest } = parseDeployOutput(splitLines(text));
   const rows = joinCells(rest.flatMap((line) => line.trim() || []));
-  return [...items, ...rows.map(parseRow).filter((row) => row !== undefined)];
+  const parsed = rows.map(parseRow);
+  return [
+    ...items,
+    ...parsed.flatMap<JsonObject>((row, index) =>
+      row === undefined ? [] : addReason(row, parsed[index + 1] ? '' : (rows[index + 1] ?? '')),
+    ),
+  ];
+}
+
+/** A prompt, a variable and a heading are no reason. */
+const SENTENCE = /^(?!export |[A-Z][A-Z\d_]+(?:=|: \S+$)|Timestamp\s)[\w"'[(#]\S* \S.*(?<!:)$/;
+
+/** A ticket or a narrow terminal has the reason for a failure on the line below its event. */
+function addReason(row: JsonObject, below: string): JsonObject {
+  const isOpen =
+    row['ResourceStatusReason'] === '' &&
+    /_FAILED$|ROLLBACK_IN_PROGRESS$/.test(String(row['ResourceStatus']));
+  const reason = below.replace(/^(?:Status )?reason:\s*/i, '');
+  const fits =
+    String(row['ResourceStatus']).endsWith('_FAILED') || reason.startsWith('The following');
+  return isOpen && fits && SENTENCE.test(reason) ? { ...row, ResourceStatusReason: reason } : row;
 }
 
 const MAX_ROW_LENGTH = 16_384;

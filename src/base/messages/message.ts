@@ -4,6 +4,8 @@ import type { FindingCode } from '../findings/index.ts';
 export interface Message {
   readonly pattern: RegExp;
   readonly hint: string;
+  /** Set if the hint only says where to look for the cause. */
+  readonly isReferral?: true;
   /** Set if the message names no cause, and the description of the stopped task does. */
   readonly needsTask?: true;
 }

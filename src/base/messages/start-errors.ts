@@ -21,6 +21,8 @@ export const START_ERROR_PATTERNS: readonly (readonly [RegExp, StartErrorKind])[
 export const DENIED = /AccessDenied|is not authorized/;
 
 interface StartError extends CauseMessage {
+  /** Set if the hint lists causes among which only the files can choose. */
+  readonly hasSeveralCauses?: true;
   readonly kind: StartErrorKind;
   readonly property: string;
 }
@@ -45,8 +47,9 @@ export const START_ERRORS: readonly StartError[] = [
   {
     pattern: /EFS utils.*Failed to resolve/s,
     kind: 'missing',
-    title: 'The EFS file system has no mount target for the task',
-    hint: "Check the file system ID, and add a mount target in each of the tasks' Availability Zones. The VPC must have DNS resolution and DNS hostnames enabled.",
+    title: 'The task cannot resolve the name of its EFS file system',
+    hint: "This has several causes: the VPC lacks DNS hostnames or DNS resolution, the task's Availability Zone lacks a mount target, the mount target was not ready yet, or the file system ID is wrong.",
+    hasSeveralCauses: true,
     property: 'Volumes',
   },
   {

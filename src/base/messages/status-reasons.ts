@@ -68,11 +68,13 @@ export const STATUS_REASONS: readonly Message[] = [
   },
   {
     pattern: /Group did not stabilize/,
+    isReferral: true,
     hint: 'The group did not reach its size. Find out why with "aws autoscaling describe-scaling-activities --auto-scaling-group-name <group> --include-deleted-groups".',
   },
   {
     pattern: /::\w+ Validation exception|Invalid request provided: AWS::\w+::\w+"?( \(|$)/,
     hint: "The message does not say why. Find the failed call and its error in CloudTrail's event history, at the time of this event.",
+    isReferral: true,
   },
   {
     pattern: /No export named \S+ found/,
@@ -111,7 +113,12 @@ export const STATUS_REASONS: readonly Message[] = [
     hint: 'AWS throttled the request. Deploy again, and use DependsOn to create fewer resources of this type at once if it recurs.',
   },
   {
-    pattern: /LimitExceeded|\bquota\b/i,
+    pattern: /number of namespaces for this account has reached/,
+    hint: 'The account is at its quota of Cloud Map namespaces. ECS creates the namespace of ServiceConnectDefaults outside the stack, so a deleted stack leaves it behind. Look for unused ones with "aws servicediscovery list-namespaces", or request an increase in Service Quotas.',
+  },
+  {
+    pattern:
+      /LimitExceeded|\bquota\b|\breached the (maximum|limit)|\bmaximum number of .{1,60} reached/i,
     hint: 'Check the limit that the message names. Stay below it, or request an increase in Service Quotas.',
   },
 ];

@@ -4,6 +4,7 @@ import {
   listEnvironmentSecrets,
   listObserved,
   observe,
+  readPaste,
   readResponses,
 } from '../../analysis/evidence/index.ts';
 import { noteSecrets, runWithHost } from '../../base/host/index.ts';
@@ -11,6 +12,7 @@ import { runUntilAborted } from '../../deploy/documents/abortable.ts';
 import type { EvidenceRequest, Outcome } from '../../deploy/requests/index.ts';
 import { readEvidenceFiles } from '../../deploy/targets/evidence-files.ts';
 import { explainObservations } from './explain-responses.ts';
+import type { PastedText } from './paste-fragment.ts';
 
 export async function runExplainEvidence({
   host = {},
@@ -36,6 +38,8 @@ async function explainFiles(request: EvidenceRequest): Promise<Outcome> {
     ...(region && { region }),
     ...(template !== undefined && { template }),
   };
+  const predicted = paste && (await explainPredictedMessage(paste, options));
+  if (predicted) return predicted;
   const assumed = assumeFinishedStack(described);
   return explainObservations(
     [
@@ -46,4 +50,18 @@ async function explainFiles(request: EvidenceRequest): Promise<Outcome> {
     options,
     paste,
   );
+}
+
+/** A line that only the simulation of the project recognizes is the message of a failed resource. */
+async function explainPredictedMessage(
+  { isUnrelated, text }: PastedText,
+  options: Parameters<typeof explainObservations>[1],
+): Promise<Outcome | undefined> {
+  if (!isUnrelated || !/^.{12,500}$/.test(text.trim()) || !(options.project || options.template))
+    return undefined;
+  const paste = readPaste(`Resource handler returned message: "${text.trim()}"`, true);
+  const outcome = await explainObservations(paste.observations, options, { ...paste, text });
+  return outcome.result.diagnosis.some(({ support }) => support === 'confirmed')
+    ? outcome
+    : undefined;
 }

@@ -47,6 +47,7 @@ import {
 import { findServiceSubject } from './service-subject.ts';
 import { addContext, addStatedCause } from './stated-causes.ts';
 import { addFailedCalls } from './trail-evidence.ts';
+import { adviseOnUnknownMessage } from './unknown-messages.ts';
 
 /** What is known about a stack on AWS. */
 export interface Evidence {
@@ -218,7 +219,11 @@ export async function explainObservations(
       {
         ...observed,
         assumptions: [...observed.assumptions, ...unread],
-        findings: findings.map((one) => (one.support ? one : addLastClause(one))),
+        findings: findings.map((one) =>
+          one.support
+            ? one
+            : addLastClause(adviseOnUnknownMessage(one, { ...target, stackName: name })),
+        ),
       },
       investigation,
       stacks.flatMap(({ requests = [] }) => requests),
@@ -267,7 +272,7 @@ async function explainDeployment(
   const complete = addStatedCause(read, completeObservations(given, responses), explained.name);
   const result = buildResultDocument({
     ...complete,
-    findings: complete.findings.map(addLastClause),
+    findings: complete.findings.map((one) => addLastClause(adviseOnUnknownMessage(one))),
   });
   const investigation = needsCause(complete, undefined) &&
     result.verdict !== 'stable' && { cause: rateCause(complete.findings) };

@@ -184,6 +184,12 @@ function matchServices(
 ): ReadonlyMap<string, ObservedService> {
   const candidates = resources.filter(({ type }) => isEcsServiceType(type) && type !== ECS_DAEMON);
   const matches = new Map<string, ObservedService>();
+  // The console's events have no type.
+  const resemblesService = (logicalId: string, name: string): boolean =>
+    candidates.length === 0 &&
+    [name, `${name}service`, ...(services.length === 1 ? ['service', 'ecsservice'] : [])].some(
+      (one) => one.replace(/\W|_/g, '').toLowerCase() === logicalId.toLowerCase(),
+    );
   for (const { logicalId, type, properties } of resources) {
     if (type === ECS_DAEMON || (!isEcsServiceType(type) && type !== '')) continue;
     const arn = named.find((item) => item.logicalId === logicalId)?.physicalId ?? '';
@@ -191,7 +197,9 @@ function matchServices(
     const isMatch = ({ view: { serviceArn, serviceName } }: ObservedService) =>
       hasArn
         ? extractName(arn) === serviceName && serviceArn.startsWith('arn:aws:ecs:::')
-        : serviceName === properties['ServiceName'] || serviceName.includes(`-${logicalId}-`);
+        : serviceName === properties['ServiceName'] ||
+          serviceName.includes(`-${logicalId}-`) ||
+          (type === '' && resemblesService(logicalId, serviceName));
     const [only] =
       isEcsServiceType(type) && candidates.length === 1 && services.length === 1 ? services : [];
     const service =

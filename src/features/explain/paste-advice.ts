@@ -75,7 +75,6 @@ function adviseOnReason(finding: Finding): Finding {
     ? {
         ...finding,
         title: cause?.reason.split('Reason: ')[1] ?? finding.title,
-        hint: 'Correct what the message names, and deploy again.',
       }
     : finding;
 }

@@ -44,7 +44,8 @@ export function restateFragment(
   const [stack] = result.stacks;
   if (stack === undefined) return result;
   const failed = stack.events.find(({ status }) => status.endsWith('_FAILED'));
-  const verdict = stack.verdict === 'would-hang' && !failed ? 'undetermined' : stack.verdict;
+  const outcome = stack.status?.includes('ROLLBACK') ? 'failed' : 'undetermined';
+  const verdict = stack.verdict === 'would-hang' && !failed ? outcome : stack.verdict;
   const status = stack.events.findLast(({ logicalId }) => logicalId === stack.stackName)?.status;
   const notes = paste.documents.flatMap((item) => item['evidenceGaps'] ?? []).map(String);
   const quotes = listObserved(paste.observations, 'cause')

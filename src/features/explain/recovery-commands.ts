@@ -56,12 +56,15 @@ export function addRecoveryCommands(
       ?.waits?.find(({ wait }) => wait.logicalId === finding.logicalId);
     if (awaited === undefined) return finding;
     const { wait, deployment } = awaited;
-    const causes = result.findings.filter(
-      ({ severity, stackName, facts }) =>
-        severity === 'error' &&
-        stackName === finding.stackName &&
+    const errors = result.findings.filter(
+      ({ severity, stackName }) => severity === 'error' && stackName === finding.stackName,
+    );
+    const own = errors.filter(
+      ({ facts }) =>
         Boolean(facts?.isDuringRollback) === (wait.isRollback || deployment.isEcsRollback),
     );
+    // An event without a time can be the only evidence of both the update and its rollback.
+    const causes = own.length === 0 && deployment.progress === 'stuck' ? errors : own;
     const liveFix = causes.map((cause) => getPolicy(cause).liveFix).find(Boolean);
     const isRetried = liveFix && deployment.progress !== 'failed';
     const prefix = isRetried ? `${liveFix} now, and ECS will use it on the next attempt. ` : '';

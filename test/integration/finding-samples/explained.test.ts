@@ -40,7 +40,7 @@ const deployments = new Map<Case, ResultDocument>();
 
 /** Another seed gives the resources other names than the simulations of `explain` do. */
 function deploy(t: TestContext, sample: Case): ResultDocument {
-  const command = `deploy ${TEMPLATE} --config overcast-cfn.yml --invent --runtime simulation --seed 7 --no-predict`;
+  const command = `deploy ${TEMPLATE} --config overcast-cfn.yml --invent --runtime simulation --seed 7 --no-predict --timing aws`;
   const result = deployments.get(sample) ?? run(t, sample, 'failing', command.split(' ')).result;
   deployments.set(sample, result);
   return result;
@@ -80,6 +80,49 @@ function listParts(result: ResultDocument): string[] {
   ].flatMap((part) => part || []);
 }
 
+const UNKNOWN = 'The flange of the sprocket wobbles';
+const HANDLER_CODES = [
+  'InvalidRequest',
+  'AccessDenied',
+  'ServiceLimitExceeded',
+  'Throttling',
+  'AlreadyExists',
+  'InternalFailure',
+];
+
+/** The events as the console, a ticket, the AWS CLI and the CDK CLI show them. */
+function listForms(result: ResultDocument, replacement?: string): string[] {
+  const [stack] = result.stacks;
+  const events = stack.events.map((one) =>
+    replacement && one.status.endsWith('_FAILED') && !/cancell?ed/.test(one.statusReason)
+      ? { ...one, statusReason: replacement }
+      : one,
+  );
+  const [response] = toDescribeResponses({ ...result, stacks: [{ ...stack, events }] });
+  const print = (format) =>
+    response.StackEvents.map((one) => format({ ResourceStatusReason: '', ...one }));
+  return [
+    print((one) =>
+      [
+        one.Timestamp,
+        one.LogicalResourceId,
+        one.ResourceStatus,
+        '-',
+        one.ResourceStatusReason || '-',
+      ].join('\t'),
+    ),
+    print(
+      (one) =>
+        `${one.Timestamp} ${one.LogicalResourceId} ${one.ResourceStatus}\n${one.ResourceStatusReason ?? ''}`,
+    ),
+    [JSON.stringify(response, null, 2)],
+    print(
+      (one) =>
+        `${stack.stackName} | 1/9 | ${one.Timestamp.slice(11, 19)} | ${one.ResourceStatus} | ${one.ResourceType} | ${one.LogicalResourceId} ${one.ResourceStatusReason ?? ''}`,
+    ).toReversed(),
+  ].map((lines) => lines.join('\n'));
+}
+
 const EXPLAIN = ['explain', '--evidence', 'output.txt'];
 const summarize = ({ diagnosis, investigation }: ResultDocument, evidence: string) =>
   `${diagnosis.map((one) => `${one.support} ${one.code} ${one.title}`)} ${JSON.stringify(investigation)}\n${evidence.slice(0, 300)}`;
@@ -100,7 +143,8 @@ for (const [index, { name, code, sample }] of SAMPLES.entries()) {
         );
         assert.ok(exitCode === 0 && isNamed, summarize(result, evidence));
         const alone = run(t, sample, 'failing', [...EXPLAIN, '--no-project'], evidence).result;
-        assert.deepEqual(describeOutcome(result), describeOutcome(alone));
+        // Only the project can show that a bare line is a message of AWS.
+        if (alone.investigation) assert.deepEqual(describeOutcome(result), describeOutcome(alone));
         const advice = JSON.stringify([result.diagnosis, result.assumptions, result.investigation]);
         for (const id of advice.match(/\b\w+-[A-Z]\w+-[A-Za-z\d]{12}\b/g) ?? [])
           assert.ok(evidence.includes(id), id);
@@ -110,6 +154,29 @@ for (const [index, { name, code, sample }] of SAMPLES.entries()) {
           !corrected.diagnosis.some((one) => one.code === code && one.support),
           summarize(corrected, evidence),
         );
+      });
+
+      test(`names the cause and line of deploy from its events, and none from unknown words (SEED=${seed})`, (t) => {
+        const deployed = deploy(t, sample);
+        const locate = ({ code, where }) => `${code} ${where?.line}`;
+        const evidence = listForms(deployed)[(index + seed) % 4];
+        const { result } = run(t, sample, 'failing', EXPLAIN, evidence);
+        assert.ok(
+          result.investigation?.cause !== 'found' ||
+            deployed.diagnosis.map(locate).includes(locate(result.diagnosis[0])),
+          summarize(result, evidence),
+        );
+        if (!deployed.stacks[0].events.some(({ status }) => status.endsWith('_FAILED'))) return;
+
+        const handlerCode = HANDLER_CODES[(index + seed) % (HANDLER_CODES.length + 1)];
+        const reason = handlerCode
+          ? `Resource handler returned message: "${UNKNOWN}" (RequestToken: 1, HandlerErrorCode: ${handlerCode})`
+          : UNKNOWN;
+        const garbled = listForms(deployed, reason)[(index + seed) % 4];
+        const unknown = run(t, sample, 'failing', EXPLAIN, garbled).result;
+        assert.notEqual(unknown.investigation?.cause, 'found', summarize(unknown, garbled));
+        assert.match(JSON.stringify(unknown.diagnosis), new RegExp(UNKNOWN));
+        assert.doesNotMatch(JSON.stringify(unknown.diagnosis), /Correct the property or/);
       });
 
       test(`does not confirm it by the evidence of another cause (SEED=${seed})`, (t) => {

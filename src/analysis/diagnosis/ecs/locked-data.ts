@@ -6,10 +6,10 @@ import type { FailedServiceSnapshot, ServiceFailureCause } from './service-snaps
 import { suggestStopBeforeStart } from './start-failures.ts';
 
 const LOCK_HELD =
-  /\b(?:cannot|can't|could not|couldn't|unable to|failed to) (?:(?:acquire|obtain|get|take|create) (?:an? |the )?(?:[\w-]+ )?)?f?lock\b|\block(?: ?file)?\b.{0,200}\b(?:held by|already (?:held|exists)|temporarily unavailable)|\b(?:is locked|locked by another)\b|another (?:instance|process) .{0,40}(?:already running|is using)/i;
+  /\b(?:cannot|can't|could not|couldn't|unable to|failed to) (?:(?:acquire|obtain|get|take|create) (?:an? |the )?(?:[\w-]+ )?)?f?lock\b|\block(?: ?file)?\b.{0,200}\b(?:held by|already (?:held|exists)|temporarily unavailable)|\b(?:is locked|locked by another)\b|another (?:instance|process) .{0,40}(?:already running|is using)|\b(?:time(?:d )?out|waiting for|(?:other|another) (?:\w+ )?(?:process|instance|server))\b.{0,80}\bf?lock\b|\block(?:ed)?\b.{0,80}\b(?:another|other) (?:\w+ )?(?:process|instance|server)|\b(?:already locked|in use by another (?:process|instance))/i;
 /** The lock of a migration, or of an account, is not in a file. */
 const OTHER_LOCK =
-  /advisory|change ?log|migrat|\btable\b|\brelation\b|\baccount\b|permission denied|read-only/i;
+  /advisory|change ?log|migrat|\btable\b|\brelation\b|\baccount\b|transaction|redis|permission denied|read-only/i;
 
 /** Explains a server that exits because the task that it replaces still has its data directory. */
 export function diagnoseLockedData(

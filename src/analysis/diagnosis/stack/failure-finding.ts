@@ -128,8 +128,11 @@ function getFindingCode(event: FailureEvent): FindingCode {
 }
 
 function getHint(event: FailureEvent): string | undefined {
-  const { detail } = event.cause;
-  if (isFailureKind(detail, 'name-conflict')) return getNameConflictHint(event);
+  const { detail, reason } = event.cause;
+  const isTaken = detail
+    ? isFailureKind(detail, 'name-conflict')
+    : event.status === 'UPDATE_FAILED' && /\balready exists\b/.test(reason);
+  if (isTaken) return getNameConflictHint(event);
   if (!isFailureKind(detail, 'export-update-blocked', 'export-delete-blocked')) return detail?.hint;
   const importers = detail?.values?.['importers']?.replace(/\.$/, '') ?? '';
   return `An export cannot change while it is imported. First deploy ${importers} without the import, keeping the export as it is (in the CDK, use exportValue). Then change the export.`;
@@ -145,12 +148,16 @@ function getNameConflictHint(event: FailureEvent): string {
   if (/^(sgr|rtb|rtbassoc|aclassoc|eipassoc|igw|vpce?)-[\da-f]{8,17}\b/.test(name))
     return `${stackName ? `Stack ${stackName}` : 'The account'} already has an equivalent resource, and this type has no name to change. Remove the duplicate, or change what it connects.`;
   const rename = 'Choose a different name, or omit it so that CloudFormation generates one.';
-  if (stackName !== undefined) return `Stack ${stackName} already uses this name. ${rename}`;
+  const isUpdate = event.status === 'UPDATE_FAILED';
+  if (stackName !== undefined && !(isUpdate && stackName === event.stackName))
+    return `Stack ${stackName} already uses this name. ${rename}`;
   const isReplacement =
-    event.type === 'stack-resource' && `/${event.physicalId}`.endsWith(`/${name}`);
+    name !== '' && event.type === 'stack-resource' && `/${event.physicalId}`.endsWith(`/${name}`);
   if (isReplacement) {
     return `This update replaces the resource, and the old one keeps the name until the new one exists. ${rename}`;
   }
+  if (isUpdate)
+    return `An update that replaces a resource creates the new one first. Unless it changes the name, the stack's own live resource has that name, so do not delete it. ${rename}`;
   // Automatic import needs the identifier in the template, which rules out ARNs and URLs
   // (CloudFormation rule C11).
   const isDerived = /^(arn:|https?:)/.test(name);

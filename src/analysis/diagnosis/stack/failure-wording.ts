@@ -64,18 +64,22 @@ export function getFallbackAdvice(
     };
   const denied = parseAccessError(reason);
   if (denied !== undefined) return { hint: adviseOnAccessError(denied).hint };
+  // A handler code shows only the kind of failure.
+  const message = reason.replace(/HandlerErrorCode: \w+/, '');
   const known =
     findMessage(HOST_ERRORS, code === 'SERVICE-NOT-STABLE' ? startError : '') ??
-    findMessage([...DEPLOYMENT_ERRORS, ...TOOL_ERRORS, ...STATUS_REASONS], reason);
+    findMessage([...DEPLOYMENT_ERRORS, ...TOOL_ERRORS, ...STATUS_REASONS], message);
   if (known?.needsTask)
     return { hint: `${known.hint} ${READ_STOPPED_TASK}`, facts: { openQuestion: known.hint } };
   const hint =
     known?.hint ?? (code === 'RESOURCE-FAILED' ? adviseOnNestedStack(reason) : undefined);
   if (hint !== undefined) return { hint };
-  return {
-    hint:
-      HINTS_BY_CODE[code] ??
-      'Correct the property or the referenced resource that the message names, and deploy again.',
-    facts: { isUnknownMessage: true },
-  };
+  return { hint: getGeneralHint(code), facts: { isUnknownMessage: true } };
+}
+
+export function getGeneralHint(code: FindingCode): string {
+  return (
+    HINTS_BY_CODE[code] ??
+    'Correct the property or the referenced resource that the message names, and deploy again.'
+  );
 }

@@ -72,7 +72,7 @@ function listNestedReaders(file: string, { parts }: CheckedEnvironment): readonl
               findRootStack(one, result.stacks) === root &&
               listNestedPath(one.stackName, result.stacks).join() === path.join(),
           );
-          return stack ? { kind: 'stack', stack, result } : [];
+          return stack?.verdict === 'stable' ? { kind: 'stack', stack, result } : [];
         });
     }),
   );

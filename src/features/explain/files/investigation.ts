@@ -2,7 +2,9 @@
 
 import { dirname } from 'node:path';
 import type { Paste } from '../../../analysis/evidence/index.ts';
+import { MINUTE_MS } from '../../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
+import { findMessage, START_ERRORS, STATUS_REASONS } from '../../../base/messages/index.ts';
 import type { DocumentParts } from '../../../deploy/documents/result-document.ts';
 import type {
   AreaCoverage,
@@ -13,6 +15,7 @@ import type {
 } from '../../../output/result/index.ts';
 import type { Options } from '../explain-tree.ts';
 import { isCompleted } from '../paste-advice.ts';
+import { hasUnknownMessage } from '../unknown-messages.ts';
 import { suggestAccount, toStep } from './next-commands.ts';
 import { canRunTasks, listFailures, type RankedFinding, statesCause } from './rank-findings.ts';
 import type { CheckedFiles, StackSelection } from './select-stack.ts';
@@ -40,7 +43,7 @@ const PROGRAM_AREAS: readonly AreaCoverage['area'][] = ['container-start', 'heal
 
 export function concludeInquiry(inquiry: Inquiry): Investigation {
   const { stacks, findings, ranked, selection, checked } = inquiry;
-  const cause = rateCause(findings);
+  const cause = rateCause(findings, checked !== undefined);
   const otherErrors = ranked.filter(
     ({ support, fault }) => support === 'contradicted' && isErrorFinding(fault),
   ).length;
@@ -52,7 +55,11 @@ export function concludeInquiry(inquiry: Inquiry): Investigation {
     isOpen && isAboutTasks ? listAreas(inquiry.replayed ?? checked.result, inquiry) : undefined;
   // An error has that command in its hint.
   const unasked = findings.some(isErrorFinding) ? undefined : inquiry.accountStep;
-  const next = isOpen ? suggestNextStep(inquiry, checked, isAboutTasks) : unasked;
+  const unknown =
+    cause === 'unknown' &&
+    findings.find((one) => hasUnknownMessage(one) && statesCause(one) && !one.command);
+  const step = isOpen ? suggestNextStep(inquiry, checked, isAboutTasks) : unasked;
+  const next = unknown ? suggestSource(inquiry, unknown) : step;
   return {
     cause,
     ...(checked && { template: checked.stack.target.template.file }),
@@ -63,12 +70,46 @@ export function concludeInquiry(inquiry: Inquiry): Investigation {
   };
 }
 
-export function rateCause(findings: readonly Finding[]): Investigation['cause'] {
-  if (findings.some(statesCause)) return 'found';
+/** @param hasFiles - Whether a template was checked. It would have confirmed one of a message's several causes */
+export function rateCause(findings: readonly Finding[], hasFiles = false): Investigation['cause'] {
+  const understood = findings.filter(
+    (one) => statesCause(one) && !hasUnknownMessage(one) && !isReferral(one),
+  );
+  const isUndecided = ({ support, evidence }: Finding): boolean =>
+    hasFiles &&
+    !support &&
+    evidence.some(({ text }) => findMessage(START_ERRORS, text)?.hasSeveralCauses);
+  if (understood.length > 0) return understood.every(isUndecided) ? 'likely' : 'found';
   const errors = findings.filter(isErrorFinding);
   const crashes = errors.filter((one) => !one.support && endsWithError(one));
   if (crashes.some((one) => readDetails(one).exitCode)) return 'found';
   return crashes.length > 0 || errors.some(({ support }) => support) ? 'likely' : 'unknown';
+}
+
+/** Such a message is known, but the reason is elsewhere, or in the words of the user's own function. */
+function isReferral({ cause, support, facts }: Finding): boolean {
+  if (support || facts?.isNamed) return false;
+  const { reason = '' } = cause ?? {};
+  const known = findMessage(STATUS_REASONS, reason);
+  return known ? known.isReferral === true : reason.includes('[FAILED] from custom resource');
+}
+
+/** After the account itself, only the calls that CloudFormation made can say more about a message. */
+function suggestSource(
+  { hasReadAccount, stackName, region, options }: Inquiry,
+  { evidence }: Finding,
+): NextStep | undefined {
+  if (!hasReadAccount) return suggestAccount(stackName, region, options.template);
+  const atMs = evidence.find((one) => one.atMs)?.atMs;
+  if (!atMs) return undefined;
+  const [start, end] = [atMs - 5 * MINUTE_MS, atMs + MINUTE_MS].map((ms) =>
+    new Date(ms).toISOString(),
+  );
+  return {
+    purpose: 'list the calls to AWS before the failure',
+    options: [],
+    command: `aws cloudtrail lookup-events --start-time ${start} --end-time ${end}${region ? ` --region ${region}` : ''}`,
+  };
 }
 
 /** AWS has accepted the requests, so they are not listed. */

@@ -17,7 +17,7 @@ import {
   statesCause,
 } from './rank-findings.ts';
 import type { CheckedFiles } from './select-stack.ts';
-import { compareRejection, isTaskFault, toSymptomCode } from './symptoms.ts';
+import { compareRejection, isTaskFault, predictsMessage, toSymptomCode } from './symptoms.ts';
 
 export interface ObservedTree {
   /** The stack whose template was checked, and then its nested stacks. */
@@ -108,6 +108,7 @@ function replacesSymptom({ fault, support }: RankedFinding, symptom: Finding): b
     !statesCause(symptom) && (!isTaskFault(symptom) || symptom.facts?.gap !== undefined);
   if (support !== 'confirmed') return isErrorFinding(fault) && isSilent;
   if (symptom.facts?.isNamed) return false;
+  if (predictsMessage(fault, symptom)) return true;
   if (isTaskFault(fault)) return isSilent || toSymptomCode(symptom) === toSymptomCode(fault);
   // One validation can report several faults.
   const messages = [symptom.title, ...symptom.evidence.map(({ text }) => text)];

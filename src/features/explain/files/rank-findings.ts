@@ -17,6 +17,7 @@ import {
   findPrintedError,
   isTaskFault,
   keepsRunning,
+  predictsMessage,
   preventsStart,
   readDetails,
   type Support,
@@ -145,6 +146,7 @@ function rateSupport(fault: Finding, path: readonly string[], failure: Failure):
   const owners = [fault.logicalId ?? [], path, fault.affects ?? []].flat();
   if (logicalId !== undefined && !owners.some((one) => isSameId(one, logicalId)))
     return 'contradicted';
+  if (observed.some((one) => predictsMessage(fault, one))) return 'confirmed';
   const isGeneral = SYMPTOM.test(reason) && !/Error: \S+ \S/.test(reason);
   if (!isTaskFault(fault)) {
     const support = isGeneral ? 'contradicted' : compareRejection(fault, reason);

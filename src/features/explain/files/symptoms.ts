@@ -4,10 +4,12 @@ import { parseFailure, quoteFinalError } from '../../../analysis/evidence/index.
 import { findErrorLines } from '../../../base/common/index.ts';
 import { isFailureKind } from '../../../base/events/index.ts';
 import type { Finding, FindingCode } from '../../../base/findings/index.ts';
+import { isErrorFinding } from '../../../base/findings/index.ts';
 import {
   findOutputCause,
   omitSurvivedLines,
   parseStartStep,
+  SYMPTOM,
   SYMPTOMS,
 } from '../../../base/messages/index.ts';
 
@@ -225,6 +227,9 @@ function hasSameObject(fault: Finding, observed: Finding): boolean {
   return (!step || step === other) && (!name || actual.includes(name));
 }
 
+/** Many messages share a shorter phrase, such as "does not exist". */
+const QUOTED_WORDS_MIN = 4;
+
 /** AWS changes a word of a message from time to time. */
 const SHARED_WORDS_MIN = 0.8;
 
@@ -267,4 +272,14 @@ export function compareRejection(
     return 'consistent';
   const property = where?.path.slice(3).findLast((step) => typeof step === 'string');
   return property && reason.split(/\W+/).includes(property) ? 'consistent' : 'contradicted';
+}
+
+/** Whether a warning says in which words AWS will fail, and a finding of the evidence has those words. */
+export function predictsMessage(fault: Finding, observed: Finding): boolean {
+  if (isErrorFinding(fault)) return false;
+  const reported = joinEvidence(observed).toLowerCase();
+  const quoted = [...(fault.hint ?? '').matchAll(/"([^"]+)"/g)].map(([, text = '']) => text);
+  return [fault.message ?? '', ...quoted]
+    .filter((text) => text.split(' ').length >= QUOTED_WORDS_MIN && !SYMPTOM.test(text))
+    .some((text) => reported.includes(text.toLowerCase()));
 }

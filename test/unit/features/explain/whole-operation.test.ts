@@ -158,5 +158,6 @@ test('a lock is blamed on the rollout only if the old task shares its volume', (
   const held = 'Error: could not acquire the lock /data/ink.lock';
   assert.equal(update(held, shared), 'VERSIONS-OVERLAP');
   assert.equal(update(held, {}), 'CONTAINER-EXITED');
+  assert.equal(update('fatal: timed out waiting for the file lock', shared), 'VERSIONS-OVERLAP');
   assert.equal(update('Error: could not acquire the advisory lock', shared), 'CONTAINER-EXITED');
 });
