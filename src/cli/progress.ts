@@ -57,6 +57,8 @@ export function createProgressDisplay(
   let delayed: NodeJS.Timeout | undefined;
   let frame = (): readonly string[] => [];
   const paint = (): void => tree?.show(() => [...frame(), ...status]);
+  const paintIfSlow = (): void =>
+    terminal.nowMs() - startMs < QUICK_CHECK_MS ? undefined : paint();
   const note: Note = (given, kind) => {
     const text = localizeCommands(given, terminal);
     if (flags.quiet || (kind === 'detail' && !showsAll) || (kind === 'status' && !tree)) return;
@@ -67,9 +69,8 @@ export function createProgressDisplay(
       : [];
     if (isWait && flags.showsOnlySteps) {
       // A simulation keeps the timer from firing, and a synthesis reports no further step.
-      const leftMs = startMs + QUICK_CHECK_MS - terminal.nowMs();
-      delayed ??= setTimeout(paint, Math.max(0, leftMs)).unref();
-      return leftMs > 0 ? undefined : paint();
+      delayed ??= setInterval(paintIfSlow, QUICK_CHECK_MS / 4).unref();
+      return paintIfSlow();
     }
     if (isWait) return tree ? paint() : log.wait(text);
     printLine(text);
@@ -110,7 +111,7 @@ export function createProgressDisplay(
     end() {
       signals.end();
       log.end();
-      clearTimeout(delayed);
+      clearInterval(delayed);
       tree?.end();
     },
   };

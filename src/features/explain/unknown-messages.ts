@@ -57,7 +57,8 @@ export function adviseOnUnknownMessage(
   const resources =
     reason === '' && code === 'DELETE-FAILED' ? 'the stack' : FAILED_RESOURCES.exec(reason)?.[1];
   if (resources !== undefined) {
-    const next = `aws cloudformation describe-stack-events --stack-name ${quoteShellWord(stackName)}${region ? ` --region ${region}` : ''}`;
+    const nested = /^Embedded stack (arn:\S+)/.exec(reason)?.[1];
+    const next = `aws cloudformation describe-stack-events --stack-name ${quoteShellWord(nested ?? stackName)}${region ? ` --region ${region}` : ''}`;
     return {
       ...finding,
       command: next,

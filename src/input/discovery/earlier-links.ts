@@ -104,6 +104,7 @@ function keepChosenValues(
     stack: {
       ...stack,
       ...(isOpen && { name: old.name }),
+      ...(old.isAttached && !next && { isAttached: true }),
       ...(origins.length > 0 && {
         parameters: { ...stack.parameters, ...chosen },
         origins: [...origins, ...(stack.origins ?? [])],

@@ -40,7 +40,7 @@ export interface TemplateUse {
   readonly skipReason: string | undefined;
 }
 
-const COPY_FOLDER =
+export const COPY_FOLDER =
   /(^|\/)[._]?(docs?|examples?|samples?|deprecated|archived?|old|obsolete|vendor|third[-_]?party)\//i;
 const CACHE = new WeakMap<ProjectFiles, readonly TemplateUse[]>();
 

@@ -55,9 +55,9 @@ const CERTIFICATE =
   '  Site: { Type: AWS::CertificateManager::Certificate, Properties: { DomainName: shop.test } }\n';
 const PULL_REQUEST = ['--base', 'HEAD', '--only-new'];
 
-/** Returns all that a terminal of 80 columns shows. */
+/** Returns all that a terminal of 80 columns shows of a check that takes no time. */
 async function show(directory: string, ...args: string[]): Promise<string> {
-  const terminal = fakeTerminal({ isTTY: true, env: { NO_COLOR: '1' } });
+  const terminal = { ...fakeTerminal({ isTTY: true, env: { NO_COLOR: '1' } }), nowMs: () => 0 };
   const previous = process.cwd();
   process.chdir(directory);
   await main(['check', ...args], terminal).finally(() => process.chdir(previous));
@@ -100,8 +100,11 @@ describe('the text of check', () => {
         'd.yml': SOUND.replace('512', '400'),
       }),
     );
-    assert.equal(text.match(/^error\[/gm)?.length, 2, text);
-    assert.match(text, /Also in b\.yml:9, c\.yml:9$.*^FAILED {2}a, b, c, d /ms);
+    assert.equal(text.match(/^error\[/gm)?.length, 1, text);
+    assert.match(
+      text,
+      /Also in b\.yml:9, c\.yml:9$.*Also in d\.yml:9: .*400 memory.*^FAILED {2}a, b, c, d /ms,
+    );
     assert.doesNotMatch(text, /Request ID/);
   });
 
@@ -225,4 +228,11 @@ describe('a stable headline', () => {
     assert.match(deploy('site.yml'), /^STABLE .*needs a manual step \(validate a certificate\)/m);
     assert.match(deploy('web.yml'), /^STABLE (?!.*manual)/m);
   });
+});
+
+test('a slow check names its current step in a terminal', async (t) => {
+  let nowMs = 0;
+  const terminal = { ...fakeTerminal({ isTTY: true }), nowMs: () => (nowMs += 3_000) };
+  await main(['check', writeProjectFolder(t, { 'web.yml': SOUND })], terminal);
+  assert.match(terminal.written.stderr, /Simulating web/);
 });

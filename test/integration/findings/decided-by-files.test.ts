@@ -127,7 +127,7 @@ test('a custom resource that runs a task must pass its roles', (t) => {
       },
     };
     const Create = {
-      'Fn::Sub': `{"service":"ECS","action":"runTask","parameters":{"taskDefinition":"\${${id}}"}}`,
+      'Fn::Sub': `{"service":"ECS","action":"runTask","parameters":{"taskDefinition":"\${${id}}","launchType":"FARGATE","networkConfiguration":{"awsvpcConfiguration":{"subnets":["subnet-0aa1"]}}}}`,
     };
     const Migrate = {
       Type: 'Custom::AWS',

@@ -9,6 +9,7 @@ import {
   deployInOrder,
   ref,
   resource,
+  rule,
   splitIntoStacks,
 } from '../../support/attached-project.ts';
 import { checkProject, checkPullRequest, createChooser } from '../../support/generated-project.ts';
@@ -116,4 +117,39 @@ test('a rule that needs the stack of the service follows it', async (t) => {
     SourceSecurityGroupId: ref('Tasks'),
   });
   assert.equal(await isBlocked(), false);
+});
+
+test('an attachment keeps the resources whose attributes it needs', async (t) => {
+  const resources = { ...createResources(), Old: OLD_FAULTS['an unknown property'] };
+  resources.Egress.Properties.GatewayId = { 'Fn::GetAtt': ['Gateway', 'InternetGatewayId'] };
+  const places = Object.fromEntries(
+    ['Egress', 'Gateway', 'Attached', 'Old'].map((id) => [id, 'extras']),
+  );
+  assert.equal((await checkProject(t, splitIntoStacks(resources, places))).code, 0);
+});
+
+test('an example adds nothing, and an old conflict with an unstated stack hides no new fault', async (t) => {
+  assert.equal(
+    (await checkProject(t, splitIntoStacks(createResources(), { Egress: 'examples/routes' }))).code,
+    1,
+  );
+  const resources = { ...createResources(), Rival: rule(1) };
+  resources.Service.DependsOn = ['Rule'];
+  const base = splitIntoStacks(resources, { Rule: 'web', Rival: 'maintenance' });
+  assert.equal((await checkProject(t, base)).code, 0);
+  const head = { ...base, 'web.json': base['web.json'].replace('"ENABLED"', '"DISABLED"') };
+  assert.equal((await checkPullRequest(t, base, head)).code, 1);
+});
+
+test('a script must deploy an attachment before the change that needs it', async (t) => {
+  const base = splitIntoStacks(createResources(), { Ingress: 'extras' });
+  const head = {
+    ...base,
+    'web.json': base['web.json'].replaceAll('3000', '3001'),
+    'extras.json': base['extras.json'].replace('"ToPort": 3000', '"ToPort": 3001'),
+  };
+  const run = async (script) =>
+    (await checkPullRequest(t, { ...base, ...script }, { ...head, ...script })).code;
+  assert.equal(await run(deployInOrder('platform', 'extras', 'web')), 0);
+  assert.equal(await run(deployInOrder('platform', 'web', 'extras')), 1);
 });

@@ -127,12 +127,15 @@ function getFindingCode(event: FailureEvent): FindingCode {
     : 'RESOURCE-FAILED';
 }
 
+const OWN_RESOURCE =
+  "An update that replaces a resource creates the new one first. Unless it changes the name or identifier, what exists is the stack's own live resource, so do not delete it.";
+const KEEP_DATA = 'A replacement starts without the old data, so undo the change if you need that.';
+
 function getHint(event: FailureEvent): string | undefined {
   const { detail, reason } = event.cause;
-  const isTaken = detail
-    ? isFailureKind(detail, 'name-conflict')
-    : event.status === 'UPDATE_FAILED' && /\balready exists\b/.test(reason);
-  if (isTaken) return getNameConflictHint(event);
+  if (isFailureKind(detail, 'name-conflict')) return getNameConflictHint(event);
+  if (!detail && event.status === 'UPDATE_FAILED' && /\balready exists\b/.test(reason))
+    return `${OWN_RESOURCE} Otherwise, find out what owns the existing one.`;
   if (!isFailureKind(detail, 'export-update-blocked', 'export-delete-blocked')) return detail?.hint;
   const importers = detail?.values?.['importers']?.replace(/\.$/, '') ?? '';
   return `An export cannot change while it is imported. First deploy ${importers} without the import, keeping the export as it is (in the CDK, use exportValue). Then change the export.`;
@@ -154,10 +157,9 @@ function getNameConflictHint(event: FailureEvent): string {
   const isReplacement =
     name !== '' && event.type === 'stack-resource' && `/${event.physicalId}`.endsWith(`/${name}`);
   if (isReplacement) {
-    return `This update replaces the resource, and the old one keeps the name until the new one exists. ${rename}`;
+    return `This update replaces the resource, and the old one keeps the name until the new one exists. ${KEEP_DATA} ${rename}`;
   }
-  if (isUpdate)
-    return `An update that replaces a resource creates the new one first. Unless it changes the name, the stack's own live resource has that name, so do not delete it. ${rename}`;
+  if (isUpdate) return `${OWN_RESOURCE} ${KEEP_DATA} ${rename}`;
   // Automatic import needs the identifier in the template, which rules out ARNs and URLs
   // (CloudFormation rule C11).
   const isDerived = /^(arn:|https?:)/.test(name);

@@ -11,11 +11,11 @@ export function keepAttachments(stack: LinkedTarget, faulty: readonly string[]):
   const entries = viewTemplate(stack.template).listResources('all');
   const resources = Object.fromEntries(entries.map((one) => [one.logicalId, one.declaration]));
   const listNeeded = (value: JsonValue): readonly string[] => {
-    const names = listReferencedNames(value);
+    const names = new Set(listReferences(value));
     for (const name of names) {
       const resource = getOwnMember(resources, name) ?? null;
       const awaited = [getMember(resource, 'DependsOn') ?? []].flat().map(String);
-      for (const other of [...listReferencedNames(resource), ...awaited]) names.add(other);
+      for (const other of [...listReferences(resource), ...awaited]) names.add(other);
     }
     return [...names];
   };
@@ -35,7 +35,11 @@ export function keepAttachments(stack: LinkedTarget, faulty: readonly string[]):
     Mappings,
     Conditions,
     Parameters: select(toObject(Parameters)),
-    Resources: select(resources),
+    // A template needs a resource, even if the change removes its last attachment.
+    Resources: {
+      Remainder: { Type: 'AWS::CloudFormation::WaitConditionHandle' },
+      ...select(resources),
+    },
     Outputs: Object.fromEntries(outputs),
   };
   const body = Object.fromEntries(
@@ -50,4 +54,9 @@ export function keepAttachments(stack: LinkedTarget, faulty: readonly string[]):
     parameters: select(stack.parameters),
     parameterSources: select(stack.parameterSources ?? {}),
   };
+}
+
+function listReferences(value: JsonValue): readonly string[] {
+  const owners = JSON.stringify(value).match(/(?<="Fn::GetAtt":\[?")\w+|(?<=\$\{)\w+(?=\.)/g) ?? [];
+  return [...listReferencedNames(value)].filter((name) => !name.includes('.')).concat(owners);
 }

@@ -24,7 +24,7 @@ const OMISSIONS_MAX = 3;
 const CONFLICT = /\balready\b|\bin use\b|conflict|duplicate|more than one load balancer/i;
 
 /**
- * Returns the run of a reading that passes, with a warning for each conflict of another. Otherwise returns `run`.
+ * Returns the run of a reading without conflicts, with a warning for each conflict of another. Otherwise returns `run`.
  *
  * @param stacks - Those of `run`, with their whole templates
  */
@@ -35,8 +35,9 @@ export async function tryOtherReadings(
 ): Promise<GroupRun> {
   const first = { ...run, stacks };
   if (isInterrupted(run.outcomes)) return run;
-  if (listConflicts(run).length === 0) return passes(run) ? warnOfOppositeOrder(run, context) : run;
-  return (await tryOrders(first, context)) ?? (await tryOmissions(first, context)) ?? run;
+  const other = (await tryOrders(first, context)) ?? (await tryOmissions(first, context));
+  if (other || !passes(run)) return other ?? run;
+  return (await followCommands(first, context)) ?? warnOfOppositeOrder(run, context);
 }
 
 function listErrors({ outcomes }: GroupRun): readonly FindingResult[] {
@@ -45,10 +46,19 @@ function listErrors({ outcomes }: GroupRun): readonly FindingResult[] {
     .filter(({ severity, introduced }) => severity === 'error' && introduced !== false);
 }
 
+/** Includes those that the base has. */
+function listAllConflicts({ outcomes }: GroupRun): readonly FindingResult[] {
+  return outcomes
+    .flatMap(({ result }) => result.diagnosis)
+    .filter(
+      ({ severity, title, evidence }) =>
+        severity === 'error' &&
+        [title, ...evidence.map(({ text }) => text)].some((text) => CONFLICT.test(text)),
+    );
+}
+
 function listConflicts(run: GroupRun): readonly FindingResult[] {
-  return listErrors(run).filter(({ title, evidence }) =>
-    [title, ...evidence.map(({ text }) => text)].some((text) => CONFLICT.test(text)),
-  );
+  return listAllConflicts(run).filter(({ introduced }) => introduced !== false);
 }
 
 function passes(run: GroupRun): boolean {
@@ -68,20 +78,37 @@ async function rerun(
 async function tryOrders(first: GroupRun, context: GroupContext): Promise<GroupRun | undefined> {
   let order = first.stacks.filter(context.isChanged);
   const seen = new Set<string>();
-  for (let run = first; order.length > 1 && seen.size < ORDERS_MAX; ) {
+  for (
+    let run = first;
+    order.length > 1 && listConflicts(run).length > 0 && seen.size < ORDERS_MAX;
+  ) {
     const failed = listConflicts(run).map(({ stackName }) => findRootName(stackName, first.stacks));
     order = order.toSorted(
       (a, b) => Number(failed.includes(a.stackName)) - Number(failed.includes(b.stackName)),
     );
     const stacks = deployInOrder(first.stacks, order, context);
     const key = listNames(stacks).join();
-    if (failed.length === 0 || seen.has(key)) break;
+    if (seen.has(key)) break;
     seen.add(key);
     run = await rerun(first, stacks, context);
     if (isInterrupted(run.outcomes)) return run;
     if (passes(run)) return warnOfOrder(run, first, first.stacks, context);
   }
   return undefined;
+}
+
+/** Independent stacks are simulated at the same time, so a later one can provide what a script deploys too late. */
+async function followCommands(run: GroupRun, context: GroupContext): Promise<GroupRun | undefined> {
+  const changed = run.stacks.filter(context.isChanged);
+  const isTooLate = changed.some((later) =>
+    changed.some(
+      (earlier) =>
+        !addDependencies([later], run.stacks).includes(earlier) &&
+        mustPrecede(earlier, later, run.stacks, context) &&
+        (later.isAttached || mayHandOver(later, earlier, context.before ?? [])),
+    ),
+  );
+  return isTooLate ? rerun(run, deployInOrder(run.stacks, changed, context), context) : undefined;
 }
 
 /** The order of the files must not decide whether there is a warning. */
@@ -193,10 +220,9 @@ function warnOfOrder(
 
 /** Leaves out each stack that may not be deployed, and then all of them. */
 async function tryOmissions(first: GroupRun, context: GroupContext): Promise<GroupRun | undefined> {
-  const conflicts = listConflicts(first);
-  const doubted = first.stacks.filter(
-    (one) => !context.hasFacts && mayBeUndeployed(one, first, context),
-  );
+  const [conflicts, count] = [listConflicts(first), listAllConflicts(first).length];
+  if (count === 0 || context.hasFacts) return undefined;
+  const doubted = first.stacks.filter((one) => mayBeUndeployed(one, first, context));
   const selections = [
     ...doubted.slice(0, OMISSIONS_MAX).map((one) => [one]),
     ...(doubted.length > 1 ? [doubted] : []),
@@ -204,13 +230,13 @@ async function tryOmissions(first: GroupRun, context: GroupContext): Promise<Gro
   for (const omitted of selections) {
     const run = await rerun(first, omitted.reduce(omitStack, first.stacks), context);
     if (isInterrupted(run.outcomes)) return run;
-    if (!passes(run)) continue;
+    if (listConflicts(run).length > 0 || listAllConflicts(run).length >= count) continue;
     const paths = context.project.stacks.flatMap(({ name, template }) =>
       listNames(omitted).includes(name) ? template : [],
     );
     const condition = `If ${paths.join(' or ')} is deployed as a stack of its own`;
     const hint =
-      'No command deploys it, and the check passes without it. If it is deployed, resolve the conflict first.';
+      'No command deploys it, so it was left out. If it is deployed, resolve the conflict first.';
     return {
       ...run,
       undeployed: listNames(omitted),
@@ -254,7 +280,10 @@ function mayBeUndeployed(
     )
   )
     return true;
-  if (before === undefined) return stack.isAttached === true;
+  // An export that is in use counts for every template of the project.
+  if (stack.isAttached && !isChanged(stack) && conflicts.every(({ logicalId }) => logicalId))
+    return true;
+  if (before === undefined) return false;
   const url = new RegExp(
     `#.*TemplateURL.*[\\s/'"]${escapeRegExp(posix.basename(own.template))}\\b`,
   );

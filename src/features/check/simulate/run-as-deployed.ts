@@ -2,7 +2,7 @@
 
 import { memoize } from '../../../base/common/index.ts';
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
-import { isStated } from '../../../input/discovery/index.ts';
+import { isStated, type ParsedStack } from '../../../input/discovery/index.ts';
 import type { OpenedEnvironment } from '../open/open-environment.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import { readsFiles } from '../select/environment-inputs.ts';
@@ -42,6 +42,8 @@ export async function runAsDeployed(
       ? describe(old) !== describe(next)
       : !next.isAttached || base.files.read(path) !== loaded.files.read(path);
   });
+  const isGuessed = ({ stack, deployment }: ParsedStack): boolean =>
+    !deployment && project.stacks.some((one) => one.template === stack.template && one.isOptional);
   const context: GroupContext = {
     project,
     files: loaded.files,
@@ -49,7 +51,9 @@ export async function runAsDeployed(
     before,
     stated: [project, base?.project]
       .flatMap((one) => one?.linking?.inputs ?? [])
-      .flatMap((parsed) => (isStated({ parsed }) ? parsed.stack.template : [])),
+      .flatMap((parsed) =>
+        isStated({ parsed }) && !isGuessed(parsed) ? parsed.stack.template : [],
+      ),
     hasFacts: mode.kind === 'account',
     isChanged: ({ stackName }) => isChanged(stackName),
   };

@@ -267,7 +267,9 @@ export function compareRejection(
     title.replace(/^\w+ \([\w:]+\)[^:]*: /, ''),
     evidence.map(({ text }) => text),
   ].flat();
-  if (predicted.some((text) => quotesMessage(reason, text))) return 'confirmed';
+  // A paste can lack the advice at the end of a message.
+  const shortened = predicted.map((text) => text.replace(/\. (See|Please|For more) .*/s, ''));
+  if (shortened.some((text) => quotesMessage(reason, text))) return 'confirmed';
   if (code === 'NAME-TAKEN' && isFailureKind(parseFailure(reason), 'name-conflict'))
     return 'consistent';
   const property = where?.path.slice(3).findLast((step) => typeof step === 'string');

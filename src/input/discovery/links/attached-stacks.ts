@@ -1,14 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
 import { viewTemplate } from '../../language/index.ts';
+import { COPY_FOLDER } from '../template-uses.ts';
 import { isAttachingType } from './attachments.ts';
 import { type linkNames, mayShareEnvironment } from './names.ts';
 import type { linkOutputs } from './outputs.ts';
 import type { Pattern } from './patterns.ts';
 import { isStated } from './precedence.ts';
 import type { Selection } from './providers.ts';
+import { getPath } from './providers.ts';
 import type { Claim, SharedName, StackInterface } from './stack-interface.ts';
 
 // Finds the stacks that add to what a service uses, although the service needs no value of theirs.
+
+/** Like a copy, such a template is no part of any environment. */
+const SPARE_TEMPLATE = /(^|\/)runbooks?\/|[-_.](old|bak|example|sample)\.\w+$/i;
 
 /** What a stack would be linked to. */
 export interface StackLinks {
@@ -77,9 +82,12 @@ export function mayJoin(
     const [own, other] = [a, b].map(({ pattern }) => resolve(pattern ?? ''));
     return a.isName ? own === other : !/^\d+ \d+$/.test(`${own} ${other}`);
   };
+  const isSpare = (one: StackInterface): boolean =>
+    [COPY_FOLDER, SPARE_TEMPLATE].some((path) => path.test(getPath(one)));
   return others.every(
     (other) =>
       mayShareEnvironment(stack, other) &&
+      (isStated(stack) || !isSpare(stack) || isSpare(other)) &&
       !other.claims.some((claim) => stack.claims.some((own) => collides(own, claim))),
   );
 }
