@@ -104,6 +104,8 @@ def create_pool(pool_id, properties):
         policies["PasswordPolicy"] = {**PASSWORD_RULES, **policies["PasswordPolicy"]}
     request = {**properties, "PoolName": properties.get("UserPoolName", pool_id), **({"Policies": policies} if policies else {})}
     call_with({"_pool_id": pool_id}, "CreateUserPool", cognito._create_user_pool, request)
+    is_sensitive = properties.get("UsernameConfiguration", {}).get("CaseSensitive")
+    cognito._user_pools[pool_id]["_ignores_case"] = str(is_sensitive).lower() == "false"
     return cognito._user_pools[pool_id]
 
 

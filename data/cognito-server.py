@@ -8,7 +8,7 @@ import json
 import os
 import re
 import signal
-from urllib.parse import parse_qs
+from urllib.parse import parse_qs, urlencode
 
 # Process 1 ignores a signal without a handler. Every answered change has been saved.
 signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
@@ -20,11 +20,13 @@ from hypercorn.config import Config
 from ministack.core.responses import error_response_json, set_request_account_id
 from ministack.services import cognito
 
+import corrections
 import pools
 
 TARGET = "AWSCognitoIdentityProviderService."
 WELL_KNOWN = re.compile(r"/([\w-]+)/\.well-known/(jwks\.json|openid-configuration)")
-ENDPOINTS = ["authorization_endpoint", "token_endpoint", "userinfo_endpoint", "end_session_endpoint"]
+ENDPOINTS = ["authorization_endpoint", "token_endpoint", "userinfo_endpoint", "end_session_endpoint", "revocation_endpoint"]
+MISSING_PAGES = ["/signup", "/confirm", "/confirmUser", "/forgotPassword", "/confirmforgotPassword", "/passkeys/add"]
 ELSEWHERE = error_response_json("ResourceNotFoundException", "The user pool is not part of the local stacks.", 421)
 CORS = {"Access-Control-Allow-Origin": "*", "Access-Control-Allow-Headers": "*, authorization", "Access-Control-Expose-Headers": "*"}
 
@@ -81,7 +83,7 @@ async def call_api(headers, body):
         return error_response_json("NotAuthorizedException", "SignUp is not permitted for this user pool", 400)
     if action.endswith("RespondToAuthChallenge") and not is_challenged(data):
         return error_response_json("NotAuthorizedException", "Invalid session for the user.", 400)
-    response = await cognito.handle_request("POST", "/", headers, body, {})
+    response = await corrections.handle_call(action, data, headers, body)
     if response[0] == 200:
         record_session(data, json.loads(response[2] or "{}"))
     return response
@@ -116,6 +118,7 @@ def describe_issuer(pool_id, document, host):
     is_aws = host.startswith("cognito-idp.")
     status, headers, body = cognito.well_known_openid_configuration(pool_id, None, host, "https" if is_aws else "http")
     found = json.loads(body)
+    found["revocation_endpoint"] = found["token_endpoint"].removesuffix("token") + "revoke"
     for domain in pool["_declared"]["hosts"][:1] if is_aws else []:
         found.update({name: found[name].replace(host, domain, 1) for name in ENDPOINTS})
     return status, headers, json.dumps(found)
@@ -134,6 +137,11 @@ async def issue_tokens(headers, body, query):
 async def route(method, path, headers, body, query):
     if (method, path) == ("PUT", "/overcast-cfn/pools") and "origin" not in headers:
         return apply_settings(body)
+    if path == "/overcast-cfn/missing":
+        return corrections.list_missing()
+    # The health check of the official image.
+    if path == "/_ministack/health":
+        return 200, {}, ""
     if method == "OPTIONS":
         return 204, {}, ""
     if not settings:
@@ -150,8 +158,14 @@ async def route(method, path, headers, body, query):
         return await issue_tokens(headers, body, query)
     if path == "/oauth2/userInfo":
         return cognito.handle_oauth2_userinfo(method, path, headers, body, query)
+    if (method, path) == ("POST", "/oauth2/revoke"):
+        return corrections.revoke_token(headers, body)
+    if (method, path) == ("GET", "/logout") and "redirect_uri" in query and "logout_uri" not in query:
+        return 302, {"Location": f"/login?{urlencode(query, doseq=True)}"}, ""
     if (method, path) == ("GET", "/logout"):
         return cognito.handle_logout(method, path, headers, query)
+    if path in MISSING_PAGES:
+        return 404, {"Content-Type": "text/plain"}, corrections.report_missing(path)
     return 404, {"Content-Type": "text/plain"}, "The local user pool does not have this page, and has no outside providers."
 
 

@@ -12,16 +12,25 @@ LOCAL_ORIGIN = re.compile(r"http://(127\.0\.0\.1|localhost)(:\d+)?")
 FORM_SIGNATURE = re.compile(rb'name="?(x-amz-)?signature\b', re.IGNORECASE)
 
 
+def is_listed(text, patterns):
+    return any(fnmatchcase(text, one.replace("[", "[[]")) for one in patterns)
+
+
+def list_requested_headers(environ):
+    return environ.get("HTTP_ACCESS_CONTROL_REQUEST_HEADERS", "").lower().replace(",", " ").split()
+
+
 def find_rule(environ, bucket):
-    """Returns the bucket's first CORS rule that allows the request."""
+    """Returns the bucket's first CORS rule that allows the request, or the one that a preflight announces."""
     from moto.s3.models import s3_backends
 
     if bucket not in s3_backends.bucket_accounts:
         return None
     partition, account = s3_backends.bucket_accounts[bucket]
+    method = environ.get("HTTP_ACCESS_CONTROL_REQUEST_METHOD" if environ["REQUEST_METHOD"] == "OPTIONS" else "REQUEST_METHOD")
     for rule in s3_backends[account][partition].get_bucket(bucket).cors:
-        is_listed = any(fnmatchcase(environ["HTTP_ORIGIN"], one.replace("[", "[[]")) for one in rule.allowed_origins)
-        if is_listed and environ["REQUEST_METHOD"] in rule.allowed_methods:
+        has_headers = all(is_listed(name, map(str.lower, rule.allowed_headers or [])) for name in list_requested_headers(environ))
+        if has_headers and is_listed(environ["HTTP_ORIGIN"], rule.allowed_origins) and method in rule.allowed_methods:
             return rule
     return None
 
@@ -48,17 +57,33 @@ def is_allowed(environ, bucket, key):
     return FORM_SIGNATURE.search(body) is not None
 
 
+def answer_preflight(environ, bucket, start_response):
+    if find_rule(environ, bucket):
+        start_response("200 OK", [])
+        return []
+    start_response("403 Forbidden", [("Content-Type", "application/xml")])
+    return [b"<Error><Code>AccessForbidden</Code><Message>CORSResponse: This CORS request is not allowed.</Message></Error>"]
+
+
+def list_cors_headers(environ, rule):
+    is_public = "*" in rule.allowed_origins
+    values = {
+        "Allow-Origin": "*" if is_public else environ["HTTP_ORIGIN"],
+        "Allow-Credentials": "" if is_public else "true",
+        "Allow-Methods": ", ".join(rule.allowed_methods),
+        "Allow-Headers": ", ".join(list_requested_headers(environ)),
+        "Expose-Headers": ", ".join(rule.exposed_headers or []),
+        "Max-Age": rule.max_age_seconds,
+    }
+    return [("Vary", "Origin"), *((f"Access-Control-{name}", str(value)) for name, value in values.items() if value)]
+
+
 def add_cors_headers(environ, bucket, start_response):
-    """moto omits them for a form, a multipart upload and an error."""
+    """Replaces those of moto, which mixes the rules, and omits them for a form, a multipart upload and an error."""
     rule = find_rule(environ, bucket)
-    if rule is None:
-        return start_response
-    added = [("Access-Control-Allow-Origin", "*" if "*" in rule.allowed_origins else environ["HTTP_ORIGIN"])]
-    if rule.exposed_headers:
-        added.append(("Access-Control-Expose-Headers", ", ".join(rule.exposed_headers)))
-    names = [name.lower() for name, _ in added]
+    added = list_cors_headers(environ, rule) if rule else []
 
     def start(status, headers, *rest):
-        return start_response(status, [*(one for one in headers if one[0].lower() not in names), *added], *rest)
+        return start_response(status, [*(one for one in headers if not one[0].lower().startswith("access-control-")), *added], *rest)
 
     return start

@@ -26,9 +26,10 @@ from moto import server
 from werkzeug.serving import make_server
 from werkzeug.wsgi import get_input_stream
 
-from browser import add_cors_headers, is_allowed
+from browser import add_cors_headers, answer_preflight, is_allowed
 from cognito import relay
 from corrections import correct_copies, encode_headers
+from handling import keep_uploads, name_missing_operations
 
 HOSTNAME = sys.argv[1]
 CALLS_PATH = "/moto-api/overcast-cfn/calls"
@@ -38,7 +39,7 @@ BUCKET_HOST = re.compile(rf"(.+)\.(?:{re.escape(HOSTNAME)}|s3([.-][\w-]+)?\.amaz
 CREDENTIAL = re.compile(r"Credential=([^/]*)/\d+/([\w-]+)/([\w-]+)/")
 TASK_KEY = re.compile(r"TASK([\w-]+)")
 # The keys of IAM users and assumed roles, and the account ID with which resources are created.
-OTHER_KEY = re.compile(r"(AKIA|ASIA).*|\d{12}")
+OTHER_KEY = re.compile(r"(AKIA|ASIA).*(?<!EXAMPLE)|\d{12}")
 
 MAX_CALLERS = 500
 MAX_CALLS = 1000
@@ -185,9 +186,11 @@ dispatch = server.DomainDispatcherApplication.__call__
 
 
 def handle(application, environ, start_response):
-    if "HTTP_ORIGIN" in environ and environ["REQUEST_METHOD"] != "OPTIONS":
+    if "HTTP_ORIGIN" in environ:
         bucket, _, key = read_s3_path(environ).removeprefix("/").partition("/")
         start_response = add_cors_headers(environ, bucket, start_response)
+        if environ["REQUEST_METHOD"] == "OPTIONS":
+            return answer_preflight(environ, bucket, start_response)
         if not is_allowed(environ, bucket, key):
             start_response("403 Forbidden", [("Content-Type", "application/xml")])
             return [b"<Error><Code>AccessDenied</Code></Error>"]
@@ -248,6 +251,8 @@ def run_on_all_ports(host, port, application, **options):
     run_simple(host, port, application, **options)
 
 
+keep_uploads()
+name_missing_operations()
 server.run_simple = run_on_all_ports
 server.DomainDispatcherApplication.__call__ = handle
 server.main(["-H", "0.0.0.0"])

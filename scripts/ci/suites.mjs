@@ -40,6 +40,7 @@ const QUICK = ['quick', 8, 'scripts/without-root.sh npm test'];
 
 export const GATE = [
   CODE,
+  ['python', 5, 'scripts/with-python.sh "ruff==0.17.8 mypy==2.5.0" scripts/check-python.sh'],
   QUICK,
   ['slow', 25, 'scripts/without-root.sh npm test -- --part=gate'],
   ['tarball', 8, 'npm run test:package -- tarball'],
@@ -83,7 +84,9 @@ export const SUITES = {
       ),
       ...under(
         'test/simulation/check-laws/',
+        'attached-stacks',
         'conditional-trials',
+        'readings',
         'earlier-links',
         'plausible-values',
         'printed-suppression',
@@ -103,7 +106,7 @@ export const SUITES = {
     ],
   },
   docker: {
-    paths: [...ENGINE_PATHS, 'scripts/in-shards'],
+    paths: [...ENGINE_PATHS, 'scripts/in-shards', 'data/cognito-', 'data/emulator-'],
     nodeTests: [
       ...under('test/integration/check/', 'judged-starts', 'watched-starts', 'faulty-stack-starts'),
       ...under('test/integration/prediction/', 'containers', 'watched-failures'),

@@ -16,6 +16,7 @@ document.querySelector('button').onclick = async () => {
 };
 await show();`;
 
+// The bucket has a second CORS rule for another origin. Source: S3 guide, "How does Amazon S3 evaluate the CORS configuration on a bucket?"
 test('a deep link loads, uploads with a presigned URL, and shows the file after a restart', async (t) => {
   const { cli, deploy } = openFrontEndProject(t, {
     'dist/index.html':

@@ -195,8 +195,10 @@ table.transact_write_items(TransactItems=[{'Put': {'TableName': 'items', 'Item':
 table.batch_get_item(RequestItems={'items': {'Keys': [{'id': {'S': body}}]}})
 boto3.client('secretsmanager').get_secret_value(SecretId='token')
 boto3.client('ssm').get_parameters_by_path(Path='/app')
-# The query protocol of older SDKs, signed with a key that is not the task's.
-scope = 'AWS4-HMAC-SHA256 Credential=test/20200101/eu-west-1/sqs/aws4_request,'
+boto3.client('sqs', aws_access_key_id='test', aws_secret_access_key='test').list_queues()
+# The query protocol of older SDKs.
+
+scope = 'AWS4-HMAC-SHA256 Credential=' + boto3.Session().get_credentials().access_key + '/20200101/eu-west-1/sqs/aws4_request,'
 try: urllib.request.urlopen(urllib.request.Request(env['Jobs'], b'Action=PurgeQueue', {'Authorization': scope}))
 except urllib.error.HTTPError: pass`,
     );

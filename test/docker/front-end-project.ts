@@ -24,6 +24,10 @@ class Handler(BaseHTTPRequestHandler):
             calls.append(status)
         elif action in ['put_object', 'get_object']:
             answer = s3.generate_presigned_url(action, {'Bucket': os.environ['UPLOADS'], 'Key': key})
+        elif action == 'token':
+            answer = self.headers.get('authorization')
+        elif action == 'own-key':
+            boto3.client('sqs', aws_access_key_id='test', aws_secret_access_key='test').list_queues()
         elif action == 'write':
             s3.put_object(Bucket=os.environ['SITE'], Key=key, Body=b'of the application')
         self.send_response(status)
@@ -63,7 +67,7 @@ export function buildFrontEndStack({
     Properties:
       BucketName: uploads
       PublicAccessBlockConfiguration: { BlockPublicPolicy: false, RestrictPublicBuckets: false }
-      CorsConfiguration: { CorsRules: [{ AllowedOrigins: [!Sub 'https://\${Edge.DomainName}'], AllowedMethods: [GET, PUT, POST], AllowedHeaders: ['*'] }] }
+      CorsConfiguration: { CorsRules: [{ AllowedOrigins: [!Sub 'https://\${Edge.DomainName}'], AllowedMethods: [GET, PUT, POST], AllowedHeaders: ['*'] }, { AllowedOrigins: ['https://other.example.com'], AllowedMethods: [GET] }] }
   UploadsPolicy:
     Type: AWS::S3::BucketPolicy
     Properties: { Bucket: !Ref Uploads, PolicyDocument: { Statement: [{ Effect: Allow, Principal: '*', Action: 's3:GetObject', Resource: !Sub '\${Uploads.Arn}/public/*' }, { Effect: Deny, Principal: '*', Action: 's3:GetObject', Resource: !Sub '\${Uploads.Arn}/public/drafts/*' }] } }

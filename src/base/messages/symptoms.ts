@@ -42,6 +42,7 @@ export const SYMPTOMS = {
     /extension \\?"([\w-]+)\\?" is not available|could not access file \\?"\$libdir\/([a-z_]+)|\/([\w-]+)\.control\\?": No such/,
   /** A failed request to an endpoint of an AWS API. Port 9 is that of the endpoint without an emulator. */
   'unanswered-aws-call': anyOf(
+    /does not run in the local (user pool|emulator) of overcast-cfn/,
     /aws-is-not-emulated\.invalid|ECONNREFUSED 127\.0\.0\.1:9\b|127\.0\.0\.1:9: connect/,
     /^(?=.*(connect|ENOTFOUND|EAI_AGAIN|UnknownHost|resolve|dial tcp|timed.?out)).*(?<![\w.-])[a-z][a-z\d-]*\.[a-z]{2}(-[a-z]+)+-\d\.amazonaws\.com/,
   ),

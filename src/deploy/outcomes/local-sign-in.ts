@@ -28,7 +28,14 @@ function listPools(world: World, stack: Stack): readonly (LocalUserPool & { url:
   );
   const reached = signIn.pools.filter(({ issuer }) => provided.includes(new URL(issuer).hostname));
   const url = `http://127.0.0.1:${signIn.hostPort}`;
-  return (named[0] ? named : reached).map((pool) => ({ ...pool, url }));
+  return (named[0] ? named : reached).map((pool) => ({
+    ...pool,
+    url,
+    omitted: [
+      ...pool.omitted,
+      ...(signIn.missingCalls ?? []).map((name) => `${name} (which was called)`),
+    ],
+  }));
 }
 
 function findLogicalId(world: World, id: string): string {

@@ -18,7 +18,7 @@ import type { GivenImage, StackTarget, UnusedImages } from './targets.ts';
 
 export type ImageOptions = Pick<DeployRequest, 'images' | 'builds' | 'parameterOverrides'>;
 
-const HELPER_IMAGE = /^(haproxy|motoserver\/moto):\d/;
+const HELPER_IMAGE = /^(haproxy|motoserver\/moto|ministackorg\/ministack):\d/;
 const CANDIDATES_SHOWN = 10;
 
 /** Whether an image stands in for an AWS service, so that no template names it. */

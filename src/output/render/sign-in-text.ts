@@ -13,10 +13,9 @@ export function renderSignIn(
     .filter(({ userPoolId }) => later.every((one) => one.userPoolId !== userPoolId))
     .flatMap(({ logicalId, url, domains, username, password, groups }) => {
       const member = groups.length > 0 ? `, in ${groups.join(', ')}` : '';
-      const page = domains.length > 0 ? ', and as its domain' : '';
       return [
         `${paint.faint('Sign in')}  ${sanitizeText(`as ${username} with ${password} (test user of ${logicalId}${member})`)}`,
-        `  A browser SDK needs ${url} as its endpoint${page} (Amplify: userPoolEndpoint)`,
+        `  A browser SDK needs ${url} as its endpoint (Amplify: userPoolEndpoint)${domains.length > 0 ? '. Its hosted page has no HTTPS' : ''}`,
       ];
     });
 }

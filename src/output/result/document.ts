@@ -109,6 +109,8 @@ export interface TestResult {
   }[];
   /** The keys of the outputs that it did not get. */
   readonly withheldOutputs: readonly string[];
+  /** What can have failed the test, apart from the containers. */
+  readonly hints?: readonly string[];
 }
 
 /** What a fragment of text states. */

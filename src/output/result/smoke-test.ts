@@ -60,7 +60,7 @@ export function describeWithheldOutputs(keys: readonly string[]): string {
 }
 
 function describeFailedTest(
-  { status, reason, output, logs, withheldOutputs }: TestResult,
+  { status, reason, output, logs, withheldOutputs, hints = [] }: TestResult,
   stackName: string,
   setup: ResultDocument['setup'],
 ): FindingResult {
@@ -89,6 +89,7 @@ function describeFailedTest(
     ],
     hint: [
       ...(setup?.obstacles ?? []).slice(0, 1).map(({ text }) => `${text}.`),
+      ...hints,
       ...(status === 'timed-out' ? ['If it needs longer, set --test-timeout.'] : []),
       ...(withheldOutputs.length > 0 ? [`${describeWithheldOutputs(withheldOutputs)}.`] : []),
       logs.length > 0

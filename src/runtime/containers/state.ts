@@ -198,6 +198,8 @@ export interface LocalSite {
   readonly buckets?: readonly string[];
   /** The one that has its pages. */
   readonly frontEnd?: string;
+  /** Set if a behavior removes that header from GET and HEAD. */
+  readonly dropsAuthorization?: true;
   /** Set if it leads to no service. */
   readonly servesOnlyFiles?: true;
   /** The keys of the load balancers that it leads to. */
@@ -302,6 +304,8 @@ export interface ContainerTask {
   displacedVolumes?: readonly string[];
   /** The distinct calls that its containers had made to the AWS emulator at the last report. */
   awsCalls?: readonly ApplicationCall[];
+  /** The AWS services that it called with a made-up access key, and so not with its role. */
+  servicesWithOwnKey?: readonly string[];
   /** Set when an `awsvpc` task has been prepared in Docker. */
   address?: TaskAddress;
 }

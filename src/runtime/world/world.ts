@@ -191,7 +191,12 @@ export interface EmulatorState {
   /** Why it did not save its data when it was last asked to. */
   saveFailure?: string;
   /** Set once the user pools of the account have been needed. It relays the requests for them. */
-  signIn?: { readonly hostPort?: number; readonly pools: readonly LocalUserPool[] };
+  signIn?: {
+    readonly hostPort?: number;
+    readonly pools: readonly LocalUserPool[];
+    /** What clients have called since the server started, and it lacks. */
+    readonly missingCalls?: readonly string[];
+  };
   /** The resources that this tool created in it. */
   readonly created: { [arn: string]: CreatedResource };
 }
@@ -223,6 +228,8 @@ export interface CreatedResource extends EmulatedResourceId {
   hasConfiguredFiles?: boolean;
   /** The host names of AWS resources in them, each with one of its files. */
   linkedHosts?: { readonly [host: string]: string };
+  /** Identifies the metadata that its files were uploaded with. */
+  headersDigest?: string;
   /** For the bucket with the pages of a distribution. */
   isEmpty?: boolean;
 }

@@ -565,6 +565,8 @@ SCHEDULED-TASK-FAILS:
 
 CAPACITY-UNCERTAIN: { reason: It is NO-ROOM in a group with a scaling policy }
 EMULATOR-DATA-LOST: { reason: It concerns this machine }
+AWS-KEY-INVALID: { reason: The application's code has the key }
+
 AWS-VALUE-MISSING: { reason: The application's code has the name }
 
 AWS-CALL-UNREACHABLE:

@@ -19,6 +19,7 @@ import { getObservedCalls } from '../../requests/purpose.ts';
 import { listApiClients } from '../resource-access/clients.ts';
 import type { Caller } from './caller.ts';
 import { listObservedCalls, listRunningTasks, resolveCalls } from './observed.ts';
+import { listOwnKeyNotes } from './own-keys.ts';
 import { reviewPermissions } from './permissions.ts';
 import { reviewRoutes } from './routes.ts';
 
@@ -35,7 +36,8 @@ export function addAwsCallWarnings(
     const { world } = outcome;
     const root = getLiveStack(outcome);
     const observed = getObservedCalls(request) ?? listObservedCalls(world);
-    if (root === undefined || observed.length === 0) return outcome;
+    const notes = root ? listOwnKeyNotes(world, root) : [];
+    if (root === undefined || observed.length + notes.length === 0) return outcome;
     const reviews = listStackTree(world.engine, root)
       .filter(isUndeleted)
       .flatMap((stack) => listCallers(world, stack, observed))
@@ -48,7 +50,7 @@ export function addAwsCallWarnings(
       );
     return {
       ...outcome,
-      findings: [...outcome.findings, ...reviews.flatMap(({ findings }) => findings)],
+      findings: [...outcome.findings, ...reviews.flatMap(({ findings }) => findings), ...notes],
       assumptions: [...outcome.assumptions, ...new Set(reviews.flatMap(({ assumed }) => assumed))],
     };
   });

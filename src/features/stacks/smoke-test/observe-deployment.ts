@@ -115,6 +115,7 @@ async function runSmokeTest(
       typeof request.test === 'string' &&
       /\bOVERCAST_CFN_URL\b/.test(request.test) &&
       inputs.env['OVERCAST_CFN_URL'] === undefined;
+    const hints = end.status === 'failed' ? listHints(world) : [];
     const shown = end.status === 'passed' ? [] : logs.filter(({ lines }) => lines.length > 0);
     return {
       ...end,
@@ -123,10 +124,25 @@ async function runSmokeTest(
       output: mask(end.output),
       logs: shown.map((one) => ({ ...one, lines: mask(one.lines) })),
       withheldOutputs: withheld,
+      ...(hints.length > 0 && { hints }),
     };
   } finally {
     reading.abort();
   }
+}
+
+/** Lists what can fail a test although no container is at fault. */
+function listHints({ emulators = {}, docker }: World): readonly string[] {
+  const missing = Object.values(emulators).flatMap(({ signIn }) => signIn?.missingCalls ?? []);
+  const edge = Object.values(docker)
+    .flatMap(({ sites = [] }) => sites)
+    .find((one) => one.dropsAuthorization);
+  return [
+    missing.length > 0 &&
+      `These calls to Cognito do not run here, so their failure says nothing about the stack: ${missing.join(', ')}.`,
+    edge &&
+      `As on AWS, ${edge.origin} removes the Authorization header from GET and HEAD requests. If the test needs it, forward it with a cache policy, or with an origin request policy such as AllViewer.`,
+  ].flatMap((text) => text || []);
 }
 
 /** The returned lines grow until the signal. They outlast a container that crashes. */

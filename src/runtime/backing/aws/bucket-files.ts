@@ -1,7 +1,7 @@
 // Uploads the files of a bucket that have changed. An object of the application is never removed.
 
 import { createHash } from 'node:crypto';
-import { isError } from '../../../base/common/index.ts';
+import { computeDigest, isError } from '../../../base/common/index.ts';
 import type { CreatedResource, EmulatorState } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import {
@@ -90,6 +90,8 @@ async function uploadFiles(
   const [digests, hosts] = [new Map<string, string>(), new Map<string, string>()];
   // Encoded slashes keep every key inside the bucket.
   const toPath = (key: string): string => `/${entry.name}/${encodeURIComponent(key)}`;
+  const headers = sources.flatMap(({ deployment }) => Object.entries(deployment?.headers ?? {}));
+  const headersDigest = headers.length > 0 ? computeDigest('sha256', JSON.stringify(headers)) : '';
   let uploads = 0;
   const upload = async (file: SourceFile): Promise<void> => {
     const { key } = file;
@@ -100,9 +102,14 @@ async function uploadFiles(
       : [])
       if (hosts.size < HOSTS_MAX) hosts.set(host.toLowerCase(), key);
     // What the application has written over a file stays until that file changes.
-    if (!stored.has(key) || (stored.get(key) !== digest && earlier.get(key) !== digest)) {
+    const isOutdated =
+      stored.get(key) === digest
+        ? headersDigest !== (entry.headersDigest ?? '')
+        : earlier.get(key) !== digest;
+    if (!stored.has(key) || isOutdated) {
       await client.callS3('PUT', toPath(key), content, {
         'content-type': mime.getType(key) ?? 'binary/octet-stream',
+        ...file.source.deployment?.headers,
       });
       uploads += 1;
     }
@@ -120,6 +127,7 @@ async function uploadFiles(
   );
   for (const [key] of removed) await client.callS3('DELETE', toPath(key));
   entry.files = Object.fromEntries(digests);
+  entry.headersDigest = headersDigest;
   entry.linkedHosts = Object.fromEntries(hosts);
   entry.hasConfiguredFiles = sources.some(({ deployment }) => deployment === undefined);
   context.save();

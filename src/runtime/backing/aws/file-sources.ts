@@ -4,10 +4,8 @@ import { dirname } from 'node:path';
 import { matchesGlob } from '../../../aws/iam/index.ts';
 import { listKnownStrings } from '../../../aws/resources/index.ts';
 import {
-  getMember,
   isDotenvFile,
   isNamedResource,
-  type JsonObject,
   type LocalBucket,
   listStackNames,
   toArray,
@@ -28,6 +26,7 @@ import {
 } from '../../../base/host/index.ts';
 import { isUndeleted, listAllStacks, type World } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
+import { encodeMarkers, listObjectHeaders } from './deployment-content.ts';
 
 export interface FileSource {
   readonly bucket: string;
@@ -41,8 +40,8 @@ export interface FileSource {
     readonly excluded: readonly string[];
     readonly included: readonly string[];
     /** Texts in the files that stand for values of the stack. */
-    readonly markers: JsonObject;
-    readonly escapesJson: boolean;
+    readonly markers: Readonly<Record<string, string>>;
+    readonly headers: Readonly<Record<string, string>>;
   };
 }
 
@@ -130,9 +129,11 @@ export function listDeployments(
             deployment: {
               excluded: listKnownStrings(properties['Exclude']),
               included: listKnownStrings(properties['Include']),
-              markers: toObject(toArray(SourceMarkers)[index]),
-              escapesJson:
-                String(getMember(toArray(SourceMarkersConfig)[index], 'jsonEscape')) === 'true',
+              markers: encodeMarkers(
+                toObject(toArray(SourceMarkers)[index]),
+                toObject(toArray(SourceMarkersConfig)[index]),
+              ),
+              headers: listObjectHeaders(properties),
             },
           };
         });
@@ -151,6 +152,11 @@ export function listSourceFiles(
   note: (text: string) => void,
 ): readonly SourceFile[] {
   const { directory, prefix } = source;
+  const invalid = Object.entries(source.deployment?.headers ?? {}).find(
+    ([name, value]) => !/^[\w.-]+$/.test(name) || /[^\t -~]/.test(value),
+  );
+  if (invalid)
+    throw new SourceError(`the metadata ${JSON.stringify(invalid[0])} is not valid in a header`);
   const shown = relative('.', directory) || '.';
   if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory())
     throw new SourceError(`${shown} does not exist. Build it first`);
@@ -205,12 +211,13 @@ export function readContent({ path, source: { deployment } }: SourceFile): Buffe
     content.includes(marker),
   );
   if (markers.length === 0) return content;
-  const encode = (value: string): string =>
-    deployment?.escapesJson ? JSON.stringify(value).slice(1, -1) : value;
+  // Latin-1 keeps every byte of a file in another encoding.
   return Buffer.from(
     markers.reduce(
-      (text, [marker, value]) => text.replaceAll(marker, () => encode(String(value))),
-      content.toString(),
+      (text, [marker, value]) =>
+        text.replaceAll(marker, () => Buffer.from(value).toString('latin1')),
+      content.toString('latin1'),
     ),
+    'latin1',
   );
 }

@@ -35,6 +35,7 @@ const SCRIPTS = [
   'browser',
   'cognito',
   'corrections',
+  'handling',
   'persistence',
   'snapshot',
   'stores',

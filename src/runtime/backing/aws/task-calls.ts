@@ -61,12 +61,17 @@ export async function assignCalls(
       secrets.reduce((rest, secret) => rest.replaceAll(secret, '*'), text);
     const testedMs =
       nowMs - (getTestWindow(context.world)?.startedAtMs ?? Number.POSITIVE_INFINITY);
-    const calls = own.map(
-      (request): ApplicationCall => ({
-        ...toApplicationCall(request, { accountId, resources, pools, conceal }),
-        ...(request.ageMs <= testedMs && { isTested: true }),
-      }),
-    );
+    const foreign = own.filter(({ address }) => address !== undefined);
+    if (foreign.length > 0)
+      task.servicesWithOwnKey = [...new Set(foreign.map(({ service }) => service))];
+    const calls = own
+      .filter((one) => !foreign.includes(one))
+      .map(
+        (request): ApplicationCall => ({
+          ...toApplicationCall(request, { accountId, resources, pools, conceal }),
+          ...(request.ageMs <= testedMs && { isTested: true }),
+        }),
+      );
     task.awsCalls = [...new Map(calls.map((call) => [JSON.stringify(call), call])).values()];
     const { owner } = task.spec;
     if (owner === null) continue;
@@ -87,10 +92,7 @@ const getFailedOwners = memoizeWeakly((_: BackingContext) => new Set<unknown>())
 /** How long a container may run before its start is recorded. */
 const START_REPORT_MS = 2_000;
 
-/**
- * Code that signs with a made-up key is taken to use the task's role, unless the task definition
- * passes keys, which belong to someone else.
- */
+/** The address shows which task signs with a made-up key. Keys that the task definition passes can be valid on AWS. */
 async function listAddresses(
   { host }: BackingContext,
   { spec }: ContainerTask,

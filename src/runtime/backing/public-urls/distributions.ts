@@ -7,6 +7,7 @@ import {
   listOriginPorts,
 } from '../../../aws/cloudfront/index.ts';
 import {
+  containsUnresolved,
   findResource,
   listKnownStrings,
   listResourcesOfType,
@@ -35,13 +36,13 @@ import {
 } from './site.ts';
 
 /** What a policy passes to the origin. A list of cookies or parameters counts as all of them. */
-type Forwarded = 'host' | 'cookies' | 'query' | 'protocol';
+type Forwarded = 'host' | 'cookies' | 'query' | 'protocol' | 'authorization';
 
-const VIEWER: readonly Forwarded[] = ['host', 'cookies', 'query'];
+const VIEWER: readonly Forwarded[] = ['host', 'cookies', 'query', 'authorization'];
 const MANAGED_POLICIES = new Map<unknown, readonly Forwarded[]>([
   ['216adef6-5c7f-47e4-b989-5492eafa07d3', VIEWER], // AllViewer
   ['33f36d7e-f396-46d9-90e0-52428a34d9dc', [...VIEWER, 'protocol']], // AllViewerAndCloudFrontHeaders
-  ['b689b0a8-53d0-40ab-baf2-68738e2966ac', ['cookies', 'query', 'protocol']], // AllViewerExceptHostHeader
+  ['b689b0a8-53d0-40ab-baf2-68738e2966ac', ['cookies', 'query', 'protocol', 'authorization']], // AllViewerExceptHostHeader
   ['59781a5b-3903-41f3-afcb-af62929ccde1', []], // CORS-CustomOrigin
   ['88a5eaf4-2fd4-4709-b370-b4c650ea3fcf', []], // CORS-S3Origin
   ['acba4595-bd28-49b8-b9fe-13317c0390fa', []], // UserAgentRefererHeaders
@@ -102,6 +103,9 @@ export function listDistributionSites(context: EdgeContext): readonly Site[] {
             ...(errorPages.length > 0 && { errorPages }),
             ...(buckets.length > 0 && { buckets }),
             ...(frontEnd && { frontEnd }),
+            ...(routes.some(({ action }) => 'upstream' in action && action.dropsAuthorization) && {
+              dropsAuthorization: true,
+            }),
           }),
         );
     },
@@ -224,38 +228,47 @@ function toForward(
     ],
     dropsQuery: !forwarded.includes('query'),
     dropsCookies: !forwarded.includes('cookies'),
+    // A function can read the header, and pass it on under another name.
+    dropsAuthorization:
+      !forwarded.includes('authorization') &&
+      !containsUnresolved(behavior['ForwardedValues']) &&
+      ['FunctionAssociations', 'LambdaFunctionAssociations'].every(
+        (name) => [behavior[name] || []].flat().length === 0,
+      ),
   };
 }
 
 /** The origin gets what either policy passes. */
 function listForwarded(
-  { store }: EdgeContext,
+  { store, invented = [] }: EdgeContext,
   behavior: JsonObject,
   omitted: Set<string>,
 ): readonly Forwarded[] {
   const { Headers = [], Cookies, QueryString } = toObject(behavior['ForwardedValues']);
-  const legacy = readPolicy({
-    HeadersConfig: { Headers },
-    CookiesConfig: { CookieBehavior: getMember(Cookies, 'Forward') ?? 'none' },
-    QueryStringsConfig: { QueryStringBehavior: String(QueryString) === 'true' ? 'all' : 'none' },
-  });
+  const legacy = readPolicy(
+    {
+      HeadersConfig: { Headers },
+      CookiesConfig: { CookieBehavior: getMember(Cookies, 'Forward') ?? 'none' },
+      QueryStringsConfig: { QueryStringBehavior: String(QueryString) === 'true' ? 'all' : 'none' },
+    },
+    invented,
+  );
   const policies = ['CachePolicy', 'OriginRequestPolicy'].flatMap((type) => {
     const id = behavior[`${type}Id`];
     if (!id) return [];
     const own = findResource(store, `AWS::CloudFront::${type}`, String(id))?.[`${type}Config`];
     if (isObject(own))
-      return readPolicy(toObject(own['ParametersInCacheKeyAndForwardedToOrigin'] ?? own));
+      return readPolicy(toObject(own['ParametersInCacheKeyAndForwardedToOrigin'] ?? own), invented);
     if (!MANAGED_POLICIES.has(id)) omitted.add('policies outside the stacks');
     return MANAGED_POLICIES.get(id) ?? VIEWER;
   });
   return [...legacy, ...policies];
 }
 
-function readPolicy({
-  HeadersConfig,
-  CookiesConfig,
-  QueryStringsConfig,
-}: JsonObject): readonly Forwarded[] {
+function readPolicy(
+  { HeadersConfig, CookiesConfig, QueryStringsConfig }: JsonObject,
+  invented: readonly string[],
+): readonly Forwarded[] {
   const mode = String(getMember(HeadersConfig, 'HeaderBehavior'));
   const names = listKnownStrings(getMember(HeadersConfig, 'Headers')).map((name) =>
     name.toLowerCase(),
@@ -265,6 +278,11 @@ function readPolicy({
   const parts = [
     (passes('host') || mode.startsWith('allViewer')) && 'host',
     passes('cloudfront-forwarded-proto') && 'protocol',
+    (passes('authorization') ||
+      mode.startsWith('allViewer') ||
+      containsUnresolved(HeadersConfig) ||
+      names.some((name) => invented.includes(name))) &&
+      'authorization',
     getMember(CookiesConfig, 'CookieBehavior') !== 'none' && 'cookies',
     getMember(QueryStringsConfig, 'QueryStringBehavior') !== 'none' && 'query',
   ] as const;

@@ -125,6 +125,11 @@ function formatRoutes(
         methods ? match('var(txn.method)', methods.map(toLiteralRegex).join('|')) : '',
       ].join(' '),
     ),
+    ...routes.flatMap(({ action }, index) =>
+      'upstream' in action && action.dropsAuthorization
+        ? `http-request del-header authorization ${toCondition(index)} { method GET HEAD }`
+        : [],
+    ),
     ...routes.flatMap((route, index) =>
       formatAction(route).map((line) => `${line} ${toCondition(index)}`),
     ),
@@ -174,6 +179,7 @@ function formatAction({ path, action }: Route): readonly string[] {
       : []),
     ...(dropsQuery ? ['http-request set-pathq %[path]'] : []),
     ...(dropsCookies ? ['http-request del-header cookie'] : []),
+
     ...headers
       .filter(([name]) => /^[\w.-]+$/.test(name))
       .map(([name, value]) =>

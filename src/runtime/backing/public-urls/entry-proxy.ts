@@ -40,7 +40,9 @@ const KEY = toBackingKey('entry', '');
 
 export function createEntryProxy(context: EntryContext): EntryProxy {
   const { world, host, runner, takenPorts, progress } = context;
-  for (const { hostPort } of listSaved(world)) takenPorts.add(hostPort);
+  // A site is absent until what it leads to runs again.
+  const earlier = listSaved(world);
+  for (const { hostPort } of earlier) takenPorts.add(hostPort);
   // Where services are only tried, no browser connects.
   const plan = (plans: readonly ProxyPlan[]): readonly Site[] =>
     host.cluster || world.holdsServices ? [] : planSites(context, plans);
@@ -66,7 +68,9 @@ export function createEntryProxy(context: EntryContext): EntryProxy {
     const digest = JSON.stringify([wanted, rest, plans.map(({ publish }) => publish)]);
     if (digest === applied) return;
     applied = digest;
-    const sites = await Promise.all(wanted.map((site) => publishSite(context, site, plans)));
+    const sites = await Promise.all(
+      wanted.map((site) => publishSite(context, site, plans, earlier)),
+    );
     saveSites(context, sites);
     try {
       await runner.apply({
@@ -115,6 +119,7 @@ async function publishSite(
   { world, takenPorts }: EntryContext,
   site: Site,
   plans: readonly ProxyPlan[],
+  earlier: readonly LocalSite[],
 ): Promise<PublishedSite> {
   const proxies = listProxyKeys(site);
   const behind = plans.filter(({ key }) => proxies.includes(key));
@@ -135,7 +140,7 @@ async function publishSite(
     (site.buckets ? plans : behind).every((one) => one.publish === publish)
       ? publish
       : '127.0.0.1';
-  const saved = listSaved(world).find(({ origin }) => origin === site.origin);
+  const saved = [...listSaved(world), ...earlier].find(({ origin }) => origin === site.origin);
   if (saved?.error) takenPorts.delete(saved.hostPort);
   // A name that AWS generates changes when its stack is created again.
   const name = site.origin.replace(

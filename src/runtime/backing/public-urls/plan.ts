@@ -18,6 +18,7 @@ import {
   getAccount,
   INBOX_ORIGIN,
   INBOX_PORT,
+  listAllStacks,
 } from '../../world/index.ts';
 import { toEmulatorKey } from '../aws/emulator.ts';
 import { MOTO_PORT } from '../aws/moto.ts';
@@ -66,6 +67,7 @@ export function planSites(
       return read({
         ...env,
         store: account.other,
+        invented: listAllStacks([world]).flatMap(({ model }) => model.invented ?? []),
         get topology() {
           topology ??= getOriginTopology(createEcsContext(world, key as EnvironmentKey).account);
           return topology;

@@ -5,7 +5,10 @@ import type { ResourceStore } from '../../../aws/resources/index.ts';
 import type { LocalSite } from '../../containers/index.ts';
 
 export interface Site
-  extends Pick<LocalSite, 'path' | 'resources' | 'isEdge' | 'omitted' | 'buckets' | 'frontEnd'> {
+  extends Pick<
+    LocalSite,
+    'path' | 'resources' | 'isEdge' | 'omitted' | 'buckets' | 'frontEnd' | 'dropsAuthorization'
+  > {
   /** Such as `https://notes.example.com`. It comes from `parseOrigin`. */
   readonly origin: string;
   /** The first one that matches applies. */
@@ -38,6 +41,8 @@ export interface Forward {
   readonly headers?: readonly (readonly [name: string, value: string | null])[];
   readonly dropsQuery?: boolean;
   readonly dropsCookies?: boolean;
+  /** Applies to GET and HEAD. */
+  readonly dropsAuthorization?: boolean;
   readonly bucket?: {
     /** Regular expressions for the decoded new path. Any other gets status 403. */
     readonly readable: readonly string[];
@@ -61,6 +66,8 @@ export type Upstream =
 /** What the readers of distributions and APIs need from one environment. */
 export interface EdgeContext {
   readonly store: ResourceStore;
+  /** The placeholders of the stacks. */
+  readonly invented?: readonly string[];
   readonly topology: NetworkTopology;
   readonly accountId: string;
   readonly region: string;

@@ -73,6 +73,26 @@ export async function applyPools(
   return { hostPort, failures: await reportWait(progress, 'the user pools to start', send()) };
 }
 
+/** Lists the operations, flows and pages that were called within `ageMs`, and that the server lacks. */
+export async function listMissingCalls(
+  { host }: BackingContext,
+  state: EmulatorState | undefined,
+  ageMs = Number.POSITIVE_INFINITY,
+): Promise<readonly string[]> {
+  const { hostPort, pools = [] } = state?.signIn ?? {};
+  if (!hostPort || pools.every(({ error }) => error)) return [];
+  const { body } = await sendRequest(
+    `http://127.0.0.1:${hostPort}${DIRECTORY}/missing`,
+    host.closing,
+  ).catch((error: unknown) => {
+    if (!(error instanceof BackingError)) throw error;
+    return { body: '' }; // A server that is being replaced has lost its list.
+  });
+  return Object.entries(parseObject(body) ?? {}).flatMap(([name, age]) =>
+    Number(age) <= ageMs ? name : [],
+  );
+}
+
 /** Other pools or volumes replace the container. Tasks reach it by its name, through the emulator. */
 async function startContainer(
   context: BackingContext,
@@ -83,7 +103,7 @@ async function startContainer(
   const volumes = Object.fromEntries(
     pools.map(({ id, volume }) => [`${DIRECTORY}/pools/${id}`, volume]),
   );
-  const files = ['server', 'pools'].map((name) => ({
+  const files = ['server', 'pools', 'corrections'].map((name) => ({
     path: `${DIRECTORY}/${name}.py`,
     content: readFileSync(join(findPackageRoot(), 'data', `cognito-${name}.py`), 'utf8'),
   }));

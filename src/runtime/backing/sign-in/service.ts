@@ -31,7 +31,13 @@ import type { BackingContext } from '../context.ts';
 import { createClusterError, untilAborted } from '../data/launcher.ts';
 import { claimVolume, findVolumeKey, listVolumes } from '../data/volumes.ts';
 import { listUserPools, namesPool, POOL_TYPE, type UserPool } from './pools.ts';
-import { applyPools, COGNITO_IMAGE, COGNITO_PORT, toCognitoKey } from './server.ts';
+import {
+  applyPools,
+  COGNITO_IMAGE,
+  COGNITO_PORT,
+  listMissingCalls,
+  toCognitoKey,
+} from './server.ts';
 import { COGNITO, describePool, findPoolUsage, listOutsideVariables } from './usage.ts';
 
 interface Outcome {
@@ -43,6 +49,7 @@ interface Outcome {
 }
 
 const RELAY_PATH = '/moto-api/overcast-cfn/cognito';
+const RECENT_MS = 15_000;
 /** A crash that shows none of this has another cause. */
 const SYMPTOM =
   'cognito|user.?pool|jwk|signing.?key|issuer|openid|oidc|oauth|URLError|127\\.0\\.0\\.1:443|\\b503\\b';
@@ -88,7 +95,17 @@ export function createSignInService(context: BackingContext, aws: AwsService): B
         ? { findProblem: () => createClusterError(COGNITO_IMAGE) }
         : await untilAborted(update(accountId), signal);
       const additions = await describeAccess(context, usage.used, usage.named, outcome);
-      return { ...additions, assumed: [...assumed, ...(additions.assumed ?? [])] };
+      // The task that this one replaces can have failed on such a call without quoting the answer.
+      const missing = await listMissingCalls(
+        context,
+        world.emulators?.[toEmulatorKey(accountId)],
+        RECENT_MS,
+      );
+      return {
+        ...additions,
+        unavailable: [...(additions.unavailable ?? []), ...missing.map(toMissingDependency)],
+        assumed: [...assumed, ...(additions.assumed ?? [])],
+      };
     },
     async sync() {
       // Waiting for a pull would delay the other backing services.
@@ -100,6 +117,11 @@ export function createSignInService(context: BackingContext, aws: AwsService): B
       const running = listRunning().map(({ accountId }) => accountId);
       for (const accountId of new Set([...running, ...listOfferedAccounts(context)]))
         await update(accountId);
+      for (const state of listRunning()) {
+        const missingCalls = await listMissingCalls(context, state);
+        if (state.signIn && missingCalls.length > 0)
+          state.signIn = { ...state.signIn, missingCalls };
+      }
     },
     listNeeded() {
       const running = listRunning();
@@ -113,6 +135,14 @@ export function createSignInService(context: BackingContext, aws: AwsService): B
           : [],
       );
     },
+  };
+}
+
+function toMissingDependency(call: string): UnavailableDependency {
+  return {
+    name: `Cognito's ${call}`,
+    reason: 'the local user pool lacks it',
+    hint: 'If a variable turns the call off, give it a test value.',
   };
 }
 

@@ -3,4 +3,5 @@ FROM registry.invalid/debian-servers:12
 COPY --from=server . /usr/local/
 COPY --from=postgres docker-entrypoint.sh /usr/local/bin/
 ENV LANG=C.UTF-8
+VOLUME /var/lib/postgresql/data
 ENTRYPOINT ["docker-entrypoint.sh"]
