@@ -16,6 +16,7 @@ const COMMON_OPTIONS: { readonly [command: string]: readonly string[] } = {
     ...TEMPLATE,
     '--runtime',
     '--test',
+    '--dockerfile',
     '--image',
     '--ephemeral',
     '--base',
@@ -23,6 +24,7 @@ const COMMON_OPTIONS: { readonly [command: string]: readonly string[] } = {
     '--strict',
     '--apply',
     '--watch',
+    '--in-place',
   ],
   check: [
     '--base',

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { writeFiles } from '../integration/check/sample-project.ts';
@@ -10,7 +10,7 @@ import { assertGuideText, matchesShown } from '../support/guides.ts';
 import { ROOT } from '../support/root.ts';
 import { findCodeBlocks, readPage } from '../unit/docs/pages.ts';
 import { createDockerCli } from './docker-cli.ts';
-import { generateFiles, PASSWORD } from './setup-project.ts';
+import { generateFiles } from './setup-project.ts';
 import { buildShopImages } from './shop-images.ts';
 import { ensureStandIn } from './stand-ins.ts';
 
@@ -84,9 +84,9 @@ test('each failed edit quotes only its own error', async (t) => {
 });
 
 test('the guide to a first project leads to a passing test', async (t) => {
-  const files = generateFiles(PROJECT);
-  const { folder, run } = openShell(t, files);
-  const command = findCodeBlocks(readPage('docs/guides/first-project.md')).find(
+  const { folder, run } = openShell(t, {});
+  cpSync(join(ROOT, 'templates/first-project'), folder, { recursive: true });
+  const [command, cleanUp] = findCodeBlocks(readPage('docs/guides/first-project.md')).filter(
     ({ language }) => language === 'sh',
   );
   const failed = await run(command?.body ?? '');
@@ -98,7 +98,8 @@ test('the guide to a first project leads to a passing test', async (t) => {
   );
   const passed = await run(command?.body ?? '');
   assert.match(passed.text, /the test passed[^\n]*\n$/);
-  assert.ok(!passed.text.includes(PASSWORD));
+  assert.match(passed.text, /Buy tea/);
+  assert.equal((await run(cleanUp.body)).code, 0);
 });
 
 test('a sound application of five stacks takes 25 rows, an edit 15, and a crash 30', async (t) => {

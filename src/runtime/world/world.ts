@@ -23,6 +23,7 @@ import type {
   OnFailure,
   Stack,
 } from '../../cloudformation/engine/index.ts';
+import { createEngineState } from '../../cloudformation/engine/index.ts';
 import type { ImageProfiles, ImageReplacement } from '../../input/images/index.ts';
 import type { GeneratedPlaceholder, Substitutions } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
@@ -444,7 +445,7 @@ function createEmptyWorld(kind: RuntimeKind, home: string | null, nowMs: EpochMs
     nowMs,
     deterministic: true,
     accounts: {},
-    engine: { stacks: {}, active: [] },
+    engine: createEngineState(),
     simulated: {},
     docker: {},
     settings: {},

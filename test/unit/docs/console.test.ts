@@ -9,7 +9,7 @@ import { assertGoldenFile } from '../../support/golden.ts';
 import { GUIDE_TESTS, matchesShown, splitCommand } from '../../support/guides.ts';
 import { ROOT } from '../../support/root.ts';
 import { createSample, runWithAccount, type Sample } from './console-samples.ts';
-import { findCodeBlocks, listUserPages, type Page, replaceBlock } from './pages.ts';
+import { findCodeBlocks, listUserPages, type Page, readPage, replaceBlock } from './pages.ts';
 
 interface Session extends Sample {
   readonly t: TestContext;
@@ -67,3 +67,10 @@ async function runCommand(typed: string, session: Session): Promise<string> {
   session.code = code;
   return (quiet ? '' : stderr) + stdout;
 }
+
+test('the README shows what its first command prints', () => {
+  const [command, shown] = findCodeBlocks(readPage('README.md'));
+  const args = splitCommand(command.body.split('overcast-cfn.js ')[1]);
+  const { stdout } = overcast([...args, '--ephemeral'], ROOT);
+  assert.ok(matchesShown(shown.body, stdout), stdout);
+});

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Clock, virtualClock } from '../../../../src/base/common/index.ts';
 import type { DeployRequest } from '../../../../src/deploy/requests/index.ts';
-import { startCommand } from '../../../../src/deploy/workspace/operation-handle.ts';
 import {
   createWorkspace,
   DEFAULT_CLOCK,
@@ -14,6 +13,7 @@ import { runDiff } from '../../../../src/features/stacks/diff.ts';
 import { runExplain } from '../../../../src/features/stacks/explain.ts';
 import { queryServices, queryStacks } from '../../../../src/features/stacks/read.ts';
 import { runValidate } from '../../../../src/features/stacks/validate.ts';
+import { startCommand } from '../../../support/operation-handle.ts';
 
 const SCENARIO = { images: { 'good:1': {}, 'crash:1': { exits: { after: '0s', code: 1 } } } };
 

@@ -1,5 +1,5 @@
-import type { RecordedEvent } from '../../base/events/index.ts';
-import type { Outcome, Progress } from '../requests/index.ts';
+import type { RecordedEvent } from '../../src/base/events/index.ts';
+import type { Outcome, Progress } from '../../src/deploy/requests/index.ts';
 
 /** A command that runs in the background. */
 export interface OperationHandle {
