@@ -94,7 +94,7 @@ describe('what a check leaves', { concurrency: true }, () => {
       const random = seedRandom(`signal ${seed}`);
       const signal = SIGNALS[seed % SIGNALS.length] ?? assert.fail();
       const command = `check --runtime docker${nextInt(random, 2) ? ' --base HEAD' : ''}`;
-      const check = cli.begin(command, env);
+      const check = cli.begin(`${command} --verbose`, env);
       const moments = [/ volume /, /-app running/, / network /, undefined];
       const moment = moments[nextInt(random, signal === 'SIGKILL' ? 2 : moments.length)];
       await (moment ? waitForObject(check, env.TMPDIR, moment) : check.waitFor(/Building/));

@@ -70,3 +70,20 @@ test('a container gets the files that its stack uploads, without what could reac
     new RegExp(`${TOKEN}|live\\.invalid`),
   );
 });
+
+test('a test reaches a service that has no load balancer, once it listens with the values of its file', async (t) => {
+  const cli = createDockerCli(t);
+  cli.write(`asset.${ASSET}.env`, 'GREETING=hello');
+  const late = await image(
+    t,
+    `sleep 5; mkdir /www; echo "$GREETING" >/www/index.html; httpd -p 8080 -h /www; ${KEEP_RUNNING}`,
+  );
+  const container = `PortMappings: [{ ContainerPort: 8080 }], EnvironmentFiles: [{ Type: s3, Value: 'arn:aws:s3:::assets/${ASSET}.env' }]`;
+  cli.write('web.yml', buildTemplate(late, { container }));
+  cli.write('test.sh', 'curl -fsS "$OVERCAST_CFN_URL" | grep hello');
+  const { code, result } = await cli.json(
+    'deploy web.yml --runtime docker --no-predict --test sh\ttest.sh',
+  );
+  assert.deepEqual([code, result.test.status], [0, 'passed'], JSON.stringify(result.test));
+  assert.doesNotMatch(JSON.stringify(result), /not fully applied/);
+});

@@ -100,7 +100,7 @@ test('stop and delete say that they wait for a container that ignores SIGTERM', 
   cli.write('app/start.sh', 'sleep 600');
   for (const command of ['stop', 'delete web']) {
     await deploy();
-    assert.match((await cli.run(command)).stderr, /Waiting for a task of web to stop/, command);
+    assert.match((await cli.run(command)).stderr, /Waiting for a task of Web to stop/, command);
   }
 });
 
@@ -162,7 +162,7 @@ test('a database starts during the build, and leaves nothing if the build fails'
     'RUN sleep 5 && grep httpd /start.sh',
   );
   cli.write('app/start.sh', 'broken');
-  assert.match((await cli.run(DEPLOY)).stderr, /Preparing postgres/);
+  assert.match((await cli.begin(DEPLOY).ended).stderr, /Preparing postgres/);
   assert.deepEqual([list(), list('volume ls'), list('network ls')], [[], [], []]);
   cli.write('app/start.sh', serve(crypto.randomUUID()));
   const { stderr, result } = await deploy();
@@ -175,7 +175,7 @@ test('a database starts during the build, and leaves nothing if the build fails'
   query('CREATE TABLE kept AS SELECT 7');
   await cli.items('stop');
   cli.write('app/start.sh', 'broken');
-  assert.match((await cli.run(DEPLOY)).stderr, /Preparing postgres/);
+  assert.match((await cli.begin(DEPLOY).ended).stderr, /Preparing postgres/);
   assert.deepEqual(list(), []);
   cli.write('app/start.sh', serve(crypto.randomUUID()));
   const resumed = (await deploy()).stderr;
@@ -227,7 +227,7 @@ test('a large service fails after a few of its tasks, and a sound one starts the
   cli.write('app/start.sh', 'missing-program');
   const { code, stdout } = await cli.run(DEPLOY);
   assert.equal(code, 1);
-  assert.ok(Number(/(\d+) tasks stopped/.exec(stdout)?.[1]) <= 16, stdout);
+  assert.ok(Number(/\((\d+) tasks\)/.exec(stdout)?.[1]) <= 16, stdout);
   cli.write('app/start.sh', serve('v0'));
   cli.write('web.yml', resize(10));
   await deploy();

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { MINUTE_MS, SECOND_MS } from '../../../base/common/index.ts';
 import type { StackWaiter } from '../../../deploy/containers/stack-waiter.ts';
 import type { ContainerRuntimeState } from '../../../runtime/containers/index.ts';
+import { listPublishedPorts } from './test-url.ts';
 
 const LIMIT_MS = MINUTE_MS;
 /** An older task is no longer starting. */
@@ -19,7 +20,7 @@ export async function awaitListeners(
   const untilMs = Date.now() + LIMIT_MS;
   const ports = urls.flatMap((url) => (URL.canParse(url) ? Number(new URL(url).port) : []));
   const waits = Object.values(world.docker).flatMap((state) =>
-    listProxiedPorts(state, ports).map(async ({ name, owners, port }) => {
+    listUncheckedPorts(state, ports).map(async ({ name, owners, port }) => {
       const isListening = async (): Promise<boolean> => {
         const own = Object.values(state.tasks).filter(({ spec }) =>
           owners.includes(spec.owner ?? ''),
@@ -49,17 +50,27 @@ export async function awaitListeners(
   await Promise.all(waits);
 }
 
-/** Lists the services that have a proxy of their own behind one of the local ports. A load balancer checks its targets. */
-function listProxiedPorts(
-  { loadBalancers = [], sites = [] }: ContainerRuntimeState,
+/** Lists the services that one of the local ports reaches without a load balancer. A load balancer checks its targets. */
+function listUncheckedPorts(
+  { loadBalancers = [], sites = [], tasks }: ContainerRuntimeState,
   ports: readonly number[],
 ): readonly { readonly name: string; readonly owners: readonly string[]; readonly port: number }[] {
   const behindSites = sites.flatMap(({ hostPort, proxies }) =>
     ports.includes(hostPort) ? proxies : [],
   );
-  return loadBalancers.flatMap(({ key, name, resources, listeners: [listener] }) =>
+  const proxied = loadBalancers.flatMap(({ key, name, resources, listeners: [listener] }) =>
     listener && (behindSites.includes(key) || ports.includes(listener.hostPort))
       ? { name, owners: resources, port: listener.port }
       : [],
   );
+  const direct = Object.values(tasks).flatMap((task) =>
+    listPublishedPorts(task)
+      .filter(({ hostPort }) => ports.includes(hostPort))
+      .map(({ containerPort }) => ({
+        name: 'the service',
+        owners: [task.spec.owner ?? ''],
+        port: containerPort,
+      })),
+  );
+  return [...proxied, ...direct];
 }

@@ -11,7 +11,7 @@ import { hideCredentials } from '../../../deploy/targets/cdk/credentials.ts';
 import { NO_EMULATOR } from '../../../runtime/backing/index.ts';
 import { findInboxUrl } from '../../../runtime/world/index.ts';
 import { findEmulatorUrl, localizeOutputs } from './local-outputs.ts';
-import { toWebUrl } from './test-url.ts';
+import { findTaskUrl, toWebUrl } from './test-url.ts';
 
 /** If several stacks have the same key, the last one has the short name. */
 export function collectTestInputs(
@@ -39,7 +39,10 @@ export function collectTestInputs(
     value === undefined ? [] : [[key, value] as const],
   );
   const { world, stack } = assertDefined(deployed.at(-1), 'a test has a stack');
-  const [url] = stacks.toReversed().flatMap(({ urls }) => urls);
+  const [url] = [
+    ...stacks.toReversed().flatMap(({ urls }) => urls),
+    ...deployed.toReversed().flatMap((one) => findTaskUrl(one.world, one.stack) ?? []),
+  ];
   return {
     stacks,
     outputs: Object.fromEntries(outputs),

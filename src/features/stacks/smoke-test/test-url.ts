@@ -1,7 +1,10 @@
-// A network load balancer has a `tcp://` URL, which an HTTP client refuses.
+// Finds a URL that an HTTP client accepts. A network load balancer has a `tcp://` URL, and a task only has a port.
 
-import { filterObjects, type JsonObject } from '../../../base/common/index.ts';
-import { findStackResource, type World } from '../../../runtime/world/index.ts';
+import { filterObjects, type JsonObject, toEnvironmentKey } from '../../../base/common/index.ts';
+import type { NetworkBinding } from '../../../base/events/index.ts';
+import { listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
+import type { ContainerTask } from '../../../runtime/containers/index.ts';
+import { findServiceStack, findStackResource, type World } from '../../../runtime/world/index.ts';
 
 const WEB_PORTS: { readonly [port: number]: string } = { 80: 'HTTP', 443: 'HTTPS' };
 
@@ -30,4 +33,28 @@ export function toWebUrl(world: World, url: string): string {
   const scheme =
     checksTraffic && String(checked).startsWith('HTTP') ? checked : byPort && (usual ?? byPort);
   return scheme ? url.replace('tcp', String(scheme).toLowerCase()) : url;
+}
+
+/** Returns the published port of a task of the stack's services, for stacks that have no other URL. */
+export function findTaskUrl(world: World, stack: Stack): string | undefined {
+  const members = listStackTree(world.engine, stack);
+  const [binding] = Object.values(world.docker[toEnvironmentKey(stack.place)]?.tasks ?? {})
+    .filter(({ spec: { owner } }) =>
+      members.some((one) => owner && one === findServiceStack(world, owner)),
+    )
+    .flatMap(listPublishedPorts);
+  if (binding === undefined) return undefined;
+  const host = ['0.0.0.0', '::'].includes(binding.bindIP) ? '127.0.0.1' : binding.bindIP;
+  return `http://${host.includes(':') ? `[${host}]` : host}:${binding.hostPort}`;
+}
+
+/** Lists the TCP ports of a running task, without those of its sidecars. */
+export function listPublishedPorts({
+  phase,
+  containers,
+  local,
+}: ContainerTask): readonly NetworkBinding[] {
+  return Object.entries(phase === 'up' ? containers : {})
+    .filter(([name]) => !local?.[name]?.isSidecar && !local?.[name]?.isCompanion)
+    .flatMap(([, { bindings }]) => bindings.filter(({ protocol }) => protocol === 'tcp'));
 }

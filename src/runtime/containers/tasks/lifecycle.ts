@@ -32,9 +32,8 @@ export function startContainerTask(
 ): void {
   const interruptedRounds = countInterruptedRounds(context, spec);
   const owner = context.getStackOptions(spec.owner, spec);
-  const { assumed = [], ...configured } = configure?.(spec, owner) ?? {};
+  const { assumed = [], ...configured } = configure?.(spec, owner) ?? { spec };
   context.state.tasks[spec.task] = {
-    spec,
     ...configured,
     owner,
     phase: 'preparing',
@@ -46,7 +45,7 @@ export function startContainerTask(
     because: null,
     ...(interruptedRounds > 0 && { interruptedRounds }),
   };
-  for (const text of [...assumed, ...listAssumptions(spec, context.runtimeName)])
+  for (const text of [...assumed, ...listAssumptions(configured.spec, context.runtimeName)])
     reportAssumption(context.state, text);
   context.request({ type: 'prepare', task: spec.task, isRetry: false });
 }
