@@ -87,7 +87,12 @@ test('a failed migration is a warning, which blocks only the change that causes 
   const call = {
     service: 'ECS',
     action: 'runTask',
-    parameters: { taskDefinition: 'web', overrides },
+    parameters: {
+      taskDefinition: 'web',
+      overrides,
+      launchType: 'FARGATE',
+      networkConfiguration: { awsvpcConfiguration: { subnets: ['subnet-0aa1'] } },
+    },
   };
   cli.write(
     'web.yml',

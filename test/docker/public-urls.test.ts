@@ -292,7 +292,7 @@ test('each public name has a local URL', async (t) => {
       [],
     );
     const again = (await cli.run(command)).stdout;
-    assert.ok(again.startsWith(`Open  ${edge} `), again);
+    assert.ok(again.includes(`\nOpen  ${edge} `), again);
     for (const { url } of urls) assert.ok(again.includes(url), `${url} in ${again}`);
   });
 });

@@ -68,15 +68,11 @@ describe('templates/shop', () => {
       return { ...output, result };
     });
 
-    await t.test('leads with its URL, and fits 16 rows of 80 columns without a hashed ID', () => {
+    await t.test('shows its URL once, and fits 16 rows of 80 columns without a hashed ID', () => {
       const text = renderResult(deployed, { color: 0, verbose: false, width: 80 });
       const rows = text.trimEnd().split('\n');
       assert.ok(rows.length <= 16 && rows.every(({ length }) => length <= 80), text);
-      assert.deepEqual(
-        [rows[0].startsWith(`Open  ${url} `), text.split(url).length],
-        [true, 2],
-        text,
-      );
+      assert.deepEqual([text.includes(`\nOpen  ${url} `), text.split(url).length], [true, 2], text);
       assert.doesNotMatch(text, /[a-z][\dA-F]{8}\b/);
     });
 
