@@ -60,7 +60,7 @@ export function writeProjectWithHistory(root: string): void {
       .replace('-prefix: web', `-prefix: !Sub '${prefix}-\${Stage}-\${Team}'`)
       .replace(
         /^Resources:\n/m,
-        `   Stage: { Type: String }\n  Team: { Type: String }\n$&${index === 1 ? RETIRED_FUNCTION : ''}`,
+        `  Stage: { Type: String }\n  Team: { Type: String }\n$&${index === 1 ? RETIRED_FUNCTION : ''}`,
       );
   const environments = ['dev', 'staging', 'prod'].map(
     (name) => `  ${name}: { parameters: { Stage: ${name} } }\n`,

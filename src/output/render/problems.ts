@@ -38,6 +38,7 @@ function rateFix({ fix, suggestedFix }: FindingResult): number {
 /** Findings are one mistake if the same help applies to the same property, for the same reason. */
 function identifyMistake(finding: FindingResult): string {
   const { code, severity, title, hint, command, where, evidence, cdkFix = [], repeated } = finding;
+  const { environments, ...anywhere } = finding;
   // A title such as "Service failed" leaves the reason to the evidence.
   const reasons = evidence.filter(
     ({ source }, at) =>
@@ -52,7 +53,7 @@ function identifyMistake(finding: FindingResult): string {
     severity,
     repeated,
     command,
-    formatRemarks(finding),
+    formatRemarks(anywhere),
     cdkFix.map((one) => one.code),
     texts.map((text) => omitPlace(text, finding)),
   ]);
@@ -74,6 +75,8 @@ export function describeOtherPlaces(
     omitPlace(one.title, one) === omitPlace(first.title, first);
   const locate = (one: FindingResult): string => {
     const place = describePlace(one, sources);
+    if (one.environments && String(one.environments) !== String(first.environments))
+      return `${place} (in ${one.environments.join(', ')})`;
     if (place !== describePlace(first, sources)) return place;
     return one.stackName === first.stackName ? (one.logicalId ?? place) : `stack ${one.stackName}`;
   };

@@ -15,7 +15,7 @@ import {
 } from '../../../../src/input/language/index.ts';
 import { parseTemplate } from '../../../../src/input/template/index.ts';
 
-const INPUTS: CompileInputs = {
+export const INPUTS: CompileInputs = {
   accountId: '123456789012',
   region: 'us-east-1',
   stackName: 'demo',
@@ -24,7 +24,7 @@ const INPUTS: CompileInputs = {
   invent: false,
 };
 
-const LOOKUPS: TemplateLookups = {
+export const LOOKUPS: TemplateLookups = {
   ssmParameter: () => undefined,
   exportValue: (name) => (name === 'net-vpc' ? 'vpc-1' : undefined),
   stackOutput: ({ accountId, region, stackName, outputName }) => {
