@@ -91,7 +91,14 @@ def resolve_user(resolve: Callable[..., Any], pool: Document, username: str | No
 def create_user(create: Handler, data: Document) -> Response:
     pool, name = find_pool(data), data.get("Username")
     taken = [one for one in pool["_users"] if one.lower() == str(name).lower()] if pool and pool.get("_ignores_case") else []
-    return create({**data, "Username": taken[0]} if taken and name not in taken else data)
+    users = pool["_users"] if pool else {}
+    earlier = set(users)
+    response = create({**data, "Username": taken[0]} if taken and name not in taken else data)
+    # An address without this mark counts as verified, as it did for the users of version 0.10.0.
+    for user in [users[key] for key in set(users) - earlier]:
+        for medium in [one for one in MEDIA if one in read_attributes(user)]:
+            mark_verified(user, medium, read_attributes(user).get(f"{medium}_verified", "false"))
+    return response
 
 
 @replace("_confirm_sign_up")
@@ -105,17 +112,45 @@ def confirm_sign_up(confirm: Handler, data: Document) -> Response:
     return response
 
 
-@replace("_update_user_attributes")
+def find_user(data: Document) -> Any:
+    """Returns the user of a request, or None, and its pool."""
+    if "AccessToken" in data:
+        return cognito._user_pool_for_access_token(data["AccessToken"])
+    pool = find_pool(data)
+    return pool and cognito._resolve_user(pool, data.get("Username"))[0], pool
+
+
+@replace("_update_user_attributes", "_admin_update_user_attributes")
 def update_attributes(update: Handler, data: Document) -> Response:
-    user, pool = cognito._user_pool_for_access_token(data.get("AccessToken", ""))
-    before = read_attributes(user) if user else {}
+    user, pool = find_user(data)
+    if not user:
+        return update(data)
+    given = cognito._attr_list_to_dict(data.get("UserAttributes", []))
+    changed = [name for name in MEDIA if given.get(name) and given[name] != read_attributes(user).get(name)]
+    for name in changed:
+        if name in (pool.get("UsernameAttributes") or []) and cognito._resolve_user(pool, given[name])[0] not in [None, user]:
+            return refuse("AliasExistsException", f"An account with the given {name} already exists.")
     response = update(data)
     if response[0] != 200:
         return response
-    changed = [name for name in MEDIA if read_attributes(user).get(name) not in [None, before.get(name)]]
+    is_admin = "AccessToken" not in data
     for name in changed:
-        mark_verified(user, name, "false")
-    return respond({"CodeDeliveryDetailsList": [describe_delivery(user, name) for name in changed if name in pool["AutoVerifiedAttributes"]]})
+        mark_verified(user, name, given.get(f"{name}_verified", "false") if is_admin else "false")
+    deliveries = [describe_delivery(user, name) for name in changed if name in pool["AutoVerifiedAttributes"]]
+    return response if is_admin else respond({"CodeDeliveryDetailsList": deliveries})
+
+
+@replace("_forgot_password")
+def send_reset_code(send: Handler, data: Document) -> Response:
+    user, pool = find_user(data)
+    attributes = read_attributes(user) if user else {}
+    is_reachable = any(name in attributes and attributes.get(f"{name}_verified", "true").lower() == "true" for name in MEDIA)
+    if not user or is_reachable:
+        return send(data)
+    if cognito._hides_user_existence(pool, data.get("ClientId")):
+        response: Response = cognito._code_delivery_response(cognito._masked_destination(data["Username"]))
+        return response
+    return refuse("InvalidParameterException", "Cannot reset password for the user as there is no registered/verified email or phone_number")
 
 
 @replace("_code_error")

@@ -92,6 +92,7 @@ test('the guide to a first project leads to a passing test', async (t) => {
   const failed = await run(command?.body ?? '');
   assert.equal(failed.code, 7, failed.text);
   assertGuideText('first-project', failed.text);
+  assert.match((await run('overcast-cfn run web/Schema')).text, /deploy web\.yml .*--invent/);
   appendFileSync(
     join(folder, 'overcast-cfn.yml'),
     /^secrets:\n(?:[ a-z#].*\n)+/m.exec(failed.text)?.[0] ?? '',

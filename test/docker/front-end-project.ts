@@ -67,7 +67,7 @@ export function buildFrontEndStack({
     Properties:
       BucketName: uploads
       PublicAccessBlockConfiguration: { BlockPublicPolicy: false, RestrictPublicBuckets: false }
-      CorsConfiguration: { CorsRules: [{ AllowedOrigins: [!Sub 'https://\${Edge.DomainName}'], AllowedMethods: [GET, PUT, POST], AllowedHeaders: ['*'] }, { AllowedOrigins: ['https://other.example.com'], AllowedMethods: [GET] }] }
+      CorsConfiguration: { CorsRules: [{ AllowedOrigins: [!Sub 'https://\${Edge.DomainName}'], AllowedMethods: [GET, PUT, POST], AllowedHeaders: ['*'] }, { AllowedOrigins: ['https://other.example.com'], AllowedMethods: [GET], MaxAge: 600 }] }
   UploadsPolicy:
     Type: AWS::S3::BucketPolicy
     Properties: { Bucket: !Ref Uploads, PolicyDocument: { Statement: [{ Effect: Allow, Principal: '*', Action: 's3:GetObject', Resource: !Sub '\${Uploads.Arn}/public/*' }, { Effect: Deny, Principal: '*', Action: 's3:GetObject', Resource: !Sub '\${Uploads.Arn}/public/drafts/*' }] } }

@@ -14,7 +14,11 @@ const toDeployment = (cacheControl: string) => `  Upload:
     Type: Custom::CDKBucketDeployment
     Properties: { ServiceToken: 'arn:aws:lambda:us-east-1:000000000000:function:upload', DestinationBucketName: !Ref Site, SourceObjectKeys: [${ASSET}.zip],
       SourceMarkers: [{ <<a>>: [de, ü], <<b>>: 'x"y', <<c>>: 'no' }], SourceMarkersConfig: [{ jsonEscape: true, markerEncodings: { <<a>>: JSON_VALUE, <<c>>: YAML_STRING } }],
-      SystemMetadata: { content-type: text/html, cache-control: ${cacheControl} }, UserMetadata: { Team: web } }`;
+      SystemMetadata: { content-type: text/html, cache-control: ${cacheControl} }, UserMetadata: { Team: web } }
+  Other:
+    Type: Custom::CDKBucketDeployment
+    Properties: { ServiceToken: 'arn:aws:lambda:us-east-1:000000000000:function:upload', DestinationBucketName: !Ref Site, SourceObjectKeys: [${ASSET}.zip],
+      DestinationBucketKeyPrefix: more, UserMetadata: { Title: 報告 } }`;
 
 test('S3 and a distribution', async (t) => {
   const { write, deploy } = openFrontEndProject(
@@ -22,7 +26,7 @@ test('S3 and a distribution', async (t) => {
     { [`asset.${ASSET}/about`]: '<<a>> "<<b>>" <<c>>' },
     { resources: toDeployment('no-cache') },
   );
-  const { url } = await deploy();
+  const { url, text: first } = await deploy();
   const ask = async (path: string, options?: object) =>
     (await fetch(`${url}/api/${path}`, options)).json();
   const presigned = await ask('put_object/note');
@@ -80,6 +84,11 @@ test('S3 and a distribution', async (t) => {
           })
         ).headers.get('access-control-allow-methods');
       const other = 'https://other.example.com';
+      const { headers } = await fetch(presigned, {
+        method: 'OPTIONS',
+        headers: { origin: other, 'access-control-request-method': 'GET' },
+      });
+      assert.equal(headers.get('access-control-max-age'), '600');
       assert.deepEqual(
         [
           await preflight(url, 'PUT', 'x-a'),
@@ -125,6 +134,14 @@ test('S3 and a distribution', async (t) => {
   await t.test(
     'a BucketDeployment encodes markers and sets headers (its handler in aws-cdk-lib)',
     async () => {
+      assert.match(first, /Other uploads its files here without the header "x-amz-meta-title"/);
+      assert.deepEqual(first.match(/run of \w+ deletes.*about/g), [
+        'run of Upload deletes files of another BucketDeployment, such as more/about',
+      ]);
+      assert.equal(
+        (await fetch(`${url}/more/about`)).headers.get('content-type'),
+        'binary/octet-stream',
+      );
       const page = await fetch(`${url}/about`);
       assert.equal(await page.text(), String.raw`["de", "\u00fc"] "x\"y" "no"`);
       assert.deepEqual(
@@ -187,6 +204,43 @@ test('Cognito', async (t) => {
     await deploy(toStack(false));
     for (const name of names) assert.match(await signIn(name, `password of ${name}`), /^ey/);
   });
+
+  await t.test(
+    'an address is unique, and unverified until it is confirmed (API reference, ForgotPassword and AdminUpdateUserAttributes)',
+    async () => {
+      const [user, Password] = [
+        { UserPoolId: pool.userPoolId, Username: 'cy@example.com' },
+        'a long password',
+      ];
+      const isVerified = async (USERNAME: string) => {
+        const { AuthenticationResult } = await call('InitiateAuth', {
+          ClientId,
+          AuthFlow: 'USER_PASSWORD_AUTH',
+          AuthParameters: { USERNAME, PASSWORD: Password },
+        });
+        return JSON.parse(
+          Buffer.from(AuthenticationResult.IdToken.split('.')[1], 'base64url').toString(),
+        ).email_verified;
+      };
+      const update = (Name: string, Value: string) =>
+        call('AdminUpdateUserAttributes', { ...user, UserAttributes: [{ Name, Value }] });
+      await call('SignUp', { ClientId, Username: user.Username, Password });
+      await call('AdminConfirmSignUp', user);
+      assert.equal(await isVerified(user.Username), false);
+      assert.match(
+        JSON.stringify(await call('ForgotPassword', { ClientId, Username: user.Username })),
+        /InvalidParameterException/,
+      );
+      await update('email_verified', 'true');
+      assert.equal(await isVerified(user.Username), true);
+      assert.match(
+        JSON.stringify(await update('email', 'ANN@example.com')),
+        /AliasExistsException/,
+      );
+      await update('email', 'di@example.com');
+      assert.equal(await isVerified('di@example.com'), false);
+    },
+  );
 
   await t.test(
     'an OIDC client refreshes with groups, and revokes (guide, "Adding groups to a user pool" and "The token revocation endpoint")',

@@ -79,6 +79,7 @@ export async function proposeRunSetup({
   const deploy = [
     locate(target),
     ...(!isFolder(locate(target)) ? ['--stack-name', root.stackName] : []),
+    ...(getContainerSettings(world, root).inventsSecrets ? ['--invent'] : []),
     ...(config ? ['--config', locate(config)] : []),
     ...(environment ? ['--environment', environment] : []),
   ];

@@ -32,7 +32,8 @@ export function readBucketAccess(
       ([origin]) => !own.includes('*') && own.some((one) => matchesGlob(one, origin)),
     );
     const AllowedOrigins = [...new Set([...own, ...added.map(([, url]) => url)])];
-    return own.length > 0 && AllowedMethods.length > 0 ? { ...lists, AllowedOrigins } : [];
+    const age = /^\d+$/.test(String(rule['MaxAge'])) && { MaxAge: [String(rule['MaxAge'])] };
+    return own.length > 0 && AllowedMethods.length > 0 ? { ...lists, AllowedOrigins, ...age } : [];
   });
   const publicKeys = [...findPublicAccess(store, name).keys];
   const deniedKeys = [...listDeniedKeys(store, name)];
@@ -70,7 +71,7 @@ export async function configureBucketAccess(
   { cors, publicKeys, deniedKeys }: JsonObject,
 ): Promise<void> {
   const rules = filterObjects(cors).map((rule) =>
-    Object.entries(RULE_ELEMENTS)
+    Object.entries({ ...RULE_ELEMENTS, MaxAge: 'MaxAgeSeconds' })
       .flatMap(([key, element]) =>
         listKnownStrings(rule[key]).map((text) => `<${element}>${escapeXml(text)}</${element}>`),
       )

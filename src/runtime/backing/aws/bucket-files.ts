@@ -11,6 +11,7 @@ import {
   readElements,
 } from './client.ts';
 import {
+  describePrunedFiles,
   type FileSource,
   listFileSources,
   listSourceFiles,
@@ -81,6 +82,7 @@ async function uploadFiles(
   note: (text: string) => void,
 ): Promise<void> {
   const listed = sources.flatMap((source) => listSourceFiles(source, context.home.folder, note));
+  for (const text of describePrunedFiles(sources, listed)) note(text);
   const files = new Map(listed.map((file) => [file.key, file]));
   const [stored, earlier] = [
     await listObjects(client, entry.name),

@@ -37,6 +37,8 @@ export interface FileSource {
   readonly prefix: string;
   /** Set for a BucketDeployment. */
   readonly deployment?: {
+    readonly logicalId: string;
+    readonly prunes: boolean;
     readonly excluded: readonly string[];
     readonly included: readonly string[];
     /** Texts in the files that stand for values of the stack. */
@@ -111,13 +113,20 @@ export function listDeployments(
           SourceMarkersConfig,
           Extract,
         } = properties;
+        const headers = Object.entries(listObjectHeaders(properties));
+        for (const [name] of headers.filter((one) => !isSendable(one)))
+          note(
+            `${logicalId} uploads its files here without the header ${JSON.stringify(name)}, which is not plain ASCII`,
+          );
+        if (JSON.stringify([SourceMarkers, headers]).includes('{{resolve:'))
+          note(`${logicalId} uploads a reference here in place of a secret or NoEcho value`);
 
         return toArray(properties['SourceObjectKeys']).flatMap((key, index): FileSource | [] => {
           const hash = /([\da-f]{64})\.zip$/.exec(String(key))?.[1];
           const directory = findAsset(stack.model.resources[logicalId]?.source.file, String(hash));
           if (directory === undefined || String(Extract) === 'false') {
             note(
-              `${logicalId} uploads no files here: only a directory of the assembly can be its source`,
+              `${logicalId} uploads no files here: ${directory ? 'it does not extract its source' : 'only a directory of the assembly can be its source'}`,
             );
             return [];
           }
@@ -127,13 +136,15 @@ export function listDeployments(
             root: directory,
             prefix: toKeyPrefix(String(DestinationBucketKeyPrefix)),
             deployment: {
+              logicalId,
+              prunes: String(properties['Prune']) !== 'false',
               excluded: listKnownStrings(properties['Exclude']),
               included: listKnownStrings(properties['Include']),
               markers: encodeMarkers(
                 toObject(toArray(SourceMarkers)[index]),
                 toObject(toArray(SourceMarkersConfig)[index]),
               ),
-              headers: listObjectHeaders(properties),
+              headers: Object.fromEntries(headers.filter(isSendable)),
             },
           };
         });
@@ -152,11 +163,6 @@ export function listSourceFiles(
   note: (text: string) => void,
 ): readonly SourceFile[] {
   const { directory, prefix } = source;
-  const invalid = Object.entries(source.deployment?.headers ?? {}).find(
-    ([name, value]) => !/^[\w.-]+$/.test(name) || /[^\t -~]/.test(value),
-  );
-  if (invalid)
-    throw new SourceError(`the metadata ${JSON.stringify(invalid[0])} is not valid in a header`);
   const shown = relative('.', directory) || '.';
   if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory())
     throw new SourceError(`${shown} does not exist. Build it first`);
@@ -191,6 +197,33 @@ export function listSourceFiles(
   };
   visit(directory, '', []);
   return files;
+}
+
+function isSendable([name, value]: readonly [string, string]): boolean {
+  return /^[\w.-]+$/.test(name) && !/[^\t -~]/.test(value);
+}
+
+/** On AWS, the order of the updates decides whether such a file exists. */
+export function describePrunedFiles(
+  sources: readonly FileSource[],
+  files: readonly SourceFile[],
+): readonly string[] {
+  return sources.flatMap((source) => {
+    const { deployment, prefix } = source;
+    if (!deployment?.prunes) return [];
+    const own = new Set(
+      files
+        .filter((one) => one.source.deployment?.logicalId === deployment.logicalId)
+        .map(({ key }) => key),
+    );
+    const lost = files.find(
+      ({ key }) =>
+        key.startsWith(prefix) && !own.has(key) && !isExcluded(source, key.slice(prefix.length)),
+    );
+    return lost
+      ? `On AWS, each run of ${deployment.logicalId} deletes files of another BucketDeployment, such as ${lost.key}. They stay here. To keep them there, set its "exclude", or "prune: false"`
+      : [];
+  });
 }
 
 export function findAsset(templateFile: string | undefined, name: string): string | undefined {
