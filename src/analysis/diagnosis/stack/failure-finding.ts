@@ -1,4 +1,10 @@
-import type { EpochMs, LogicalId, SourceSpan } from '../../../base/common/index.ts';
+import {
+  type EpochMs,
+  extractName,
+  type JsonObject,
+  type LogicalId,
+  type SourceSpan,
+} from '../../../base/common/index.ts';
 import { type FailureCause, isFailureKind, type ServiceView } from '../../../base/events/index.ts';
 import type { FindingCode, FindingEvidence, RawFinding } from '../../../base/findings/index.ts';
 import { type DiagnosisContext, type FailureEvent, locateResource } from '../context.ts';
@@ -26,7 +32,7 @@ export function createFailureFinding(context: DiagnosisContext, event: FailureEv
   const path = cause.detail?.path;
   const quoted =
     resource && !path ? findQuotedProperty(cause.reason, resource, context.resources) : undefined;
-  const hint = getHint(event);
+  const hint = getHint(event, resource?.properties ?? {});
   const owner = quoted?.resource.logicalId ?? logicalId;
   return {
     code,
@@ -131,9 +137,9 @@ const OWN_RESOURCE =
   "An update that replaces a resource creates the new one first. Unless it changes the name or identifier, what exists is the stack's own live resource, so do not delete it.";
 const KEEP_DATA = 'A replacement starts without the old data, so undo the change if you need that.';
 
-function getHint(event: FailureEvent): string | undefined {
+function getHint(event: FailureEvent, properties: JsonObject): string | undefined {
   const { detail, reason } = event.cause;
-  if (isFailureKind(detail, 'name-conflict')) return getNameConflictHint(event);
+  if (isFailureKind(detail, 'name-conflict')) return getNameConflictHint(event, properties);
   if (!detail && event.status === 'UPDATE_FAILED' && /\balready exists\b/.test(reason))
     return `${OWN_RESOURCE} Otherwise, find out what owns the existing one.`;
   if (!isFailureKind(detail, 'export-update-blocked', 'export-delete-blocked')) return detail?.hint;
@@ -142,7 +148,7 @@ function getHint(event: FailureEvent): string | undefined {
 }
 
 /** A replaced resource keeps its name until its replacement exists (CloudFormation rule L33). */
-function getNameConflictHint(event: FailureEvent): string {
+function getNameConflictHint(event: FailureEvent, properties: JsonObject): string {
   const { name = '', stackId } = event.cause.detail?.values ?? {};
   const stackName = stackId?.split('/')[1];
   if (name.startsWith('fsmt-'))
@@ -159,7 +165,10 @@ function getNameConflictHint(event: FailureEvent): string {
   if (isReplacement) {
     return `This update replaces the resource, and the old one keeps the name until the new one exists. ${KEEP_DATA} ${rename}`;
   }
-  if (isUpdate) return `${OWN_RESOURCE} ${KEEP_DATA} ${rename}`;
+  const current = extractName((event.type === 'stack-resource' && event.physicalId) || '');
+  const isRenamed =
+    name !== '' && !name.includes(current) && Object.values(properties).includes(current);
+  if (isUpdate && !isRenamed) return `${OWN_RESOURCE} ${KEEP_DATA} ${rename}`;
   // Automatic import needs the identifier in the template, which rules out ARNs and URLs
   // (CloudFormation rule C11).
   const isDerived = /^(arn:|https?:)/.test(name);
