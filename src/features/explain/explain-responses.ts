@@ -222,7 +222,7 @@ export async function explainObservations(
         findings: findings.map((one) =>
           one.support
             ? one
-            : addLastClause(adviseOnUnknownMessage(one, { ...target, stackName: name })),
+            : addLastClause(adviseOnUnknownMessage(one, findings, { ...target, stackName: name })),
         ),
       },
       investigation,
@@ -272,7 +272,9 @@ async function explainDeployment(
   const complete = addStatedCause(read, completeObservations(given, responses), explained.name);
   const result = buildResultDocument({
     ...complete,
-    findings: complete.findings.map((one) => addLastClause(adviseOnUnknownMessage(one))),
+    findings: complete.findings.map((one) =>
+      addLastClause(adviseOnUnknownMessage(one, complete.findings)),
+    ),
   });
   const investigation = needsCause(complete, undefined) &&
     result.verdict !== 'stable' && { cause: rateCause(complete.findings) };

@@ -43,9 +43,14 @@ export function hasUnknownMessage(finding: Finding): boolean {
   );
 }
 
-/** Replaces the general advice, which would send the user to a property that may be right. */
+/**
+ * Replaces the general advice, which would send the user to a property that may be right.
+ *
+ * @param all - The findings of the result, which can have the events that a message refers to
+ */
 export function adviseOnUnknownMessage(
   finding: Finding,
+  all: readonly Finding[],
   {
     stackName = '<stack-name>',
     region,
@@ -57,6 +62,10 @@ export function adviseOnUnknownMessage(
   const resources =
     reason === '' && code === 'DELETE-FAILED' ? 'the stack' : FAILED_RESOURCES.exec(reason)?.[1];
   if (resources !== undefined) {
+    const isReported = (id: string): boolean =>
+      all.some((one) => one !== finding && isErrorFinding(one) && one.logicalId === id);
+    if (resources.split(', ').every(isReported))
+      return { ...finding, hint: `The reason is in the errors of ${resources}.` };
     const nested = /^Embedded stack (arn:\S+)/.exec(reason)?.[1];
     const next = `aws cloudformation describe-stack-events --stack-name ${quoteShellWord(nested ?? stackName)}${region ? ` --region ${region}` : ''}`;
     return {
