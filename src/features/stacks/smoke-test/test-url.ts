@@ -2,9 +2,10 @@
 
 import { filterObjects, type JsonObject, toEnvironmentKey } from '../../../base/common/index.ts';
 import type { NetworkBinding } from '../../../base/events/index.ts';
-import { listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
+import type { Stack } from '../../../cloudformation/engine/index.ts';
+import { findActiveService, listStackServices } from '../../../deploy/outcomes/stack-services.ts';
 import type { ContainerTask } from '../../../runtime/containers/index.ts';
-import { findServiceStack, findStackResource, type World } from '../../../runtime/world/index.ts';
+import { findStackResource, type World } from '../../../runtime/world/index.ts';
 
 const WEB_PORTS: { readonly [port: number]: string } = { 80: 'HTTP', 443: 'HTTPS' };
 
@@ -35,13 +36,17 @@ export function toWebUrl(world: World, url: string): string {
   return scheme ? url.replace('tcp', String(scheme).toLowerCase()) : url;
 }
 
-/** Returns the published port of a task of the stack's services, for stacks that have no other URL. */
+/**
+ * Returns the published port of a task, for stacks that have no other URL. A test must not pass by
+ * bypassing a load balancer that does not run here, so the tasks behind one do not count.
+ */
 export function findTaskUrl(world: World, stack: Stack): string | undefined {
-  const members = listStackTree(world.engine, stack);
+  const direct = listStackServices(world, stack).filter((one) => {
+    const service = findActiveService(world, one);
+    return service !== undefined && filterObjects(service.request['loadBalancers']).length === 0;
+  });
   const [binding] = Object.values(world.docker[toEnvironmentKey(stack.place)]?.tasks ?? {})
-    .filter(({ spec: { owner } }) =>
-      members.some((one) => owner && one === findServiceStack(world, owner)),
-    )
+    .filter(({ spec }) => direct.some(({ arn }) => arn === spec.owner))
     .flatMap(listPublishedPorts);
   if (binding === undefined) return undefined;
   const host = ['0.0.0.0', '::'].includes(binding.bindIP) ? '127.0.0.1' : binding.bindIP;
