@@ -18,7 +18,6 @@ const COMMON_OPTIONS: { readonly [command: string]: readonly string[] } = {
     '--test',
     '--dockerfile',
     '--image',
-    '--ephemeral',
     '--base',
     '--from-aws',
     '--strict',
