@@ -20,7 +20,7 @@ function openProject(t) {
   const { workspace } = createVirtualEngine((image) =>
     image.includes('crash') ? { exitsAfter: 8 } : {},
   );
-  const target = join(createTempDir(t), 'web.yml');
+  const target = join(createTempDir(t), 'my web.yml');
   return async (keys: readonly string[], options = {}) => {
     const entries = keys.map((key, at) => `\n      { Name: N${at}, Value: x, ${key}: y }`);
     const service = toFargateService({ container: `Image: ${IMAGE}, Environment: [${entries}]` });
@@ -28,7 +28,8 @@ function openProject(t) {
       target,
       `${CLUSTER}${service.replace('storefront', 'app')}\nOutputs: { Team: { Value: shop } }`,
     );
-    return (await runDeploy(workspace, { target, runtime: 'docker', ...options })).result;
+    return (await runDeploy(workspace, { target, stackName: 'web', runtime: 'docker', ...options }))
+      .result;
   };
 }
 

@@ -6,7 +6,7 @@ import { locateFinding, omitSynthesizedDiff, toLine } from './finding-location.t
 import { type FixText, formatFix, omitRepeatedCode } from './fix-text.ts';
 import { formatOrigins } from './origin-text.ts';
 import type { Paint } from './paint.ts';
-import { describeOtherPlaces, describePlace, groupProblems, type Problem } from './problems.ts';
+import { describePlace, groupProblems, type Problem, renderOtherPlaces } from './problems.ts';
 import type { RenderContext, TextOptions } from './render-context.ts';
 import { formatSeverityCounts, groupBySeverity, isProminent } from './severities.ts';
 import { formatCause, formatSourceLocation, renderSourceLine } from './source-text.ts';
@@ -77,9 +77,7 @@ export function summarizeProblem(
   const [line = ''] = wrapText(`${head}${first.title}`, indent, undefined);
   return [
     truncateText(line, Math.max(width ?? line.length, head.length + 3)),
-    ...describeOtherPlaces(problem, sources).flatMap((text) =>
-      wrapText(text, indent + 2, width, 2),
-    ),
+    ...renderOtherPlaces(problem, { sources, width }, indent + 2),
   ];
 }
 
@@ -159,7 +157,6 @@ export function renderProblem(problem: Problem, page: RenderContext): string[] {
   const remarks = [
     formatCause(finding, at),
     own && at && toLine(own) !== toLine(at) && `This change affects ${toLine(own)}`,
-    ...describeOtherPlaces(problem, sources),
   ];
   return [
     paint.strong(`${color(label)}${first.slice(label.length)}`),
@@ -171,6 +168,7 @@ export function renderProblem(problem: Problem, page: RenderContext): string[] {
       ? renderSourceLine({ ...at, lineText }, 2, paint, width)
       : []),
     ...remarks.flatMap((text) => (text ? wrapText(text, 2, width, 2) : [])),
+    ...renderOtherPlaces(problem, page, 2),
     ...renderAdvice(omitSynthesizedDiff(finding, sources), page),
   ];
 }

@@ -3,6 +3,7 @@
 import type { FindingResult } from '../result/index.ts';
 import { locateFinding, toLine } from './finding-location.ts';
 import type { TextOptions } from './render-context.ts';
+import { joinToWidth, sanitizeText, wrapText } from './text.ts';
 import { formatRemarks } from './verdict-text.ts';
 
 /** The same mistake in one or more places. The first finding stands for all. */
@@ -67,9 +68,10 @@ function omitPlace(text: string, { stackName, logicalId }: FindingResult): strin
 }
 
 /** A place whose title says something else keeps that title. */
-export function describeOtherPlaces(
+export function renderOtherPlaces(
   [first, ...others]: Problem,
-  sources: TextOptions['sources'],
+  { sources, width }: Pick<TextOptions, 'sources' | 'width'>,
+  indent: number,
 ): readonly string[] {
   const isSame = (one: FindingResult): boolean =>
     omitPlace(one.title, one) === omitPlace(first.title, first);
@@ -80,10 +82,16 @@ export function describeOtherPlaces(
     if (place !== describePlace(first, sources)) return place;
     return one.stackName === first.stackName ? (one.logicalId ?? place) : `stack ${one.stackName}`;
   };
-  const places = new Set(others.filter(isSame).map(locate));
+  // A path can have spaces, and a terminal opens it only if it stays on one line.
+  const places = [...new Set(others.filter(isSame).map(locate))].map(
+    (place, at, all) =>
+      `${at === 0 ? 'Also in ' : ''}${sanitizeText(place)}${at < all.length - 1 ? ',' : ''}`,
+  );
   return [
-    ...(places.size > 0 ? [`Also in ${[...places].join(', ')}`] : []),
-    ...others.filter((one) => !isSame(one)).map((one) => `Also in ${locate(one)}: ${one.title}`),
+    ...joinToWidth(places, width && width - indent, ' ').map((line) => ' '.repeat(indent) + line),
+    ...others
+      .filter((one) => !isSame(one))
+      .flatMap((one) => wrapText(`Also in ${locate(one)}: ${one.title}`, indent, width, 2)),
   ];
 }
 

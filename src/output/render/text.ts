@@ -126,11 +126,15 @@ function wrapLine(line: string, maxWidth: number): string[] {
   return [...lines, rest];
 }
 
-/** Joins parts with two spaces. A part that does not fit starts an indented line. */
-export function joinToWidth(parts: readonly string[], width: number | undefined): string[] {
+/** Joins parts without breaking one. A part that does not fit starts an indented line. */
+export function joinToWidth(
+  parts: readonly string[],
+  width: number | undefined,
+  gap = '  ',
+): string[] {
   const lines: string[] = [];
   for (const part of parts) {
-    const joined = `${lines.at(-1)}  ${part}`;
+    const joined = `${lines.at(-1)}${gap}${part}`;
     if (lines.length === 0) lines.push(part);
     else if (fitsWidth(joined, width)) lines[lines.length - 1] = joined;
     else lines.push(`  ${part}`);
