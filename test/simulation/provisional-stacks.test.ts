@@ -21,6 +21,7 @@ function toTemplate({
   shards = 1,
   name = 'shop',
   image = 'sound',
+  later = '',
 }) {
   const service = toFargateService({
     container: `Image: public.ecr.aws/shop/${image}:1, Environment: [{ Name: PGHOST, Value: !GetAtt Data.Endpoint.Address }]`,
@@ -36,6 +37,7 @@ ${CLUSTER}${service.replace('storefront', 'app')}
     Properties: { DBInstanceIdentifier: shop, DBName: ${name}, Engine: postgres, EngineVersion: '${version}', DBParameterGroupName: !Ref Settings, DeletionProtection: true,
       AllocatedStorage: '20', DBInstanceClass: db.t3.micro, MasterUsername: shop, MasterUserPassword: !Ref Login }
   Worker: { Type: AWS::Lambda::Function, Properties: { Runtime: ${runtime}, Handler: index.run, Role: 'arn:aws:iam::000000000000:role/worker', Code: { ZipFile: x } } }
+  ${later}
 Outputs: { Host: { Value: !GetAtt Data.Endpoint.Address, Export: { Name: host } } }`;
 }
 
@@ -144,4 +146,15 @@ test('an edit that only the local update refuses is no failure on AWS', async (t
     String((await deploy({ version: '16', name: 'other' })).answer),
     /^5,undetermined,ONLY-HERE/,
   );
+});
+
+test('a later failure rolls back a protected database that AWS would not have created', async (t) => {
+  const { deploy } = openProject(t);
+  const later =
+    'Late: { Type: AWS::EC2::Subnet, DependsOn: Data, Properties: { VpcId: !Ref Vpc, CidrBlock: 192.168.0.0/24 } }\n  Vpc: { Type: AWS::EC2::VPC, Properties: { CidrBlock: 10.0.0.0/16 } }';
+  for (const _attempt of [1, 2]) {
+    const { answer, stack } = await deploy({ later });
+    assert.deepEqual([answer[0], stack.status], [1, 'ROLLBACK_COMPLETE']);
+  }
+  assert.equal((await deploy()).stack.services[0].judgment, 'working');
 });

@@ -11,14 +11,16 @@ const ROLLING_BACK = /^(UPDATE_)?ROLLBACK_/;
 
 /**
  * Whether a stack deletes what an operation has created, because a service failed for a local
- * problem, in its `preStart`, or with a Dockerfile that was only guessed.
+ * problem, in its `preStart`, or with a Dockerfile that was only guessed. So does a provisional stack,
+ * whose creation on AWS would not have come as far.
  */
 export function hasFailedLocally(world: World, stack: Stack): boolean {
   const { home, engine, record } = world;
   const root = engine.stacks[stack.rootId ?? stack.stackId];
   if (home === null || !root?.operation || !ROLLING_BACK.test(root.status)) return false;
   const stackIds = listStackTree(engine, root).map(({ stackId }) => stackId);
-  const { profiles, containers: { built } = {} } = getStackSettings(world, root) ?? {};
+  const { profiles, provisional, containers: { built } = {} } = getStackSettings(world, root) ?? {};
+  if (provisional) return true;
   const isGuessed = ({ name, image }: ContainerView): boolean => {
     const key = findContainerKey(profiles, name, image);
     if (key === undefined) return false;
