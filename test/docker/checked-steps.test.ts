@@ -4,7 +4,13 @@ import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
-import { buildTemplate, createDockerCli, image, KEEP_RUNNING } from './docker-cli.ts';
+import {
+  buildTemplate,
+  createDockerCli,
+  image,
+  KEEP_RUNNING,
+  OFFLINE_REGISTRY,
+} from './docker-cli.ts';
 
 const toImage = (name: string) => `000000000000.dkr.ecr.us-east-1.amazonaws.com/${name}:1`;
 const toTask = (name: string) => `  ${name}:
@@ -39,6 +45,16 @@ async function openProject(t: TestContext) {
 }
 
 describe('the first run', { concurrency: 3 }, () => {
+  test('a step gives a container the Dockerfile with its name, and a public server none', async (t) => {
+    const { cli, writeDockerfile, deploy } = await openProject(t);
+    const grafana = `{ Name: GrafanaContainer, Image: '${OFFLINE_REGISTRY}/grafana/grafana:11' }`;
+    const template = buildTemplate(`${OFFLINE_REGISTRY}/python:3`);
+    cli.write('web.yml', template.replace('[{ Name: app', `[${grafana}, { Name: WorkerContainer`));
+    for (const name of ['Dockerfile', 'Dockerfile.worker']) writeDockerfile(name, 'ENV OWN=1');
+    const { added, story } = await deploy();
+    assert.deepEqual(added, ['--dockerfile', 'WorkerContainer=Dockerfile.worker'], story);
+  });
+
   test('an image that no service needs stops it only if the project is at fault', async (t) => {
     const { cli, writeDockerfile, deploy } = await openProject(t);
     const resources = `${toTask('Report')}  Images: { Type: AWS::ECR::Repository }`;

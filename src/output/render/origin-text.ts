@@ -13,7 +13,11 @@ export function formatOrigins({ restsOn = [], code, severity }: FindingResult): 
   const more = all.length > ORIGINS_SHOWN ? `; ${all.length - ORIGINS_SHOWN} more` : '';
   // A default is often a sample that every real deployment overrides.
   const defaults = restsOn.filter(({ kind }) => kind === 'default' && severity === 'error');
-  const overrides = defaults.slice(0, ORIGINS_SHOWN).map(({ name }) => `${name}=<value>`);
+  // No option reaches the parameter of a nested stack, which is the only default with a source.
+  const overrides = defaults
+    .filter(({ source }) => source === undefined)
+    .slice(0, ORIGINS_SHOWN)
+    .map(({ name }) => `${name}=<value>`);
   const advice =
     overrides.length === 0
       ? ''

@@ -54,6 +54,17 @@ describe('a finding names the origin of', () => {
     ]);
   });
 
+  test('the default of a nested template, which no option overrides', async (t) => {
+    const Web = { Type: 'AWS::CloudFormation::Stack', Properties: { TemplateURL: './web.json' } };
+    const result = await checkFiles(t, {
+      'main.json': { Resources: { Web } },
+      'web.json': sized(CPU, { Parameters: { Cpu: { ...TEXT, Default: '256' } } }),
+    });
+    assert.deepEqual(result.diagnosis.map(formatOrigins), [
+      'Rests on: default of parameter Cpu = 256 from a nested template',
+    ]);
+  });
+
   test('a value from a discovered file, unless an option replaces it', async (t) => {
     const files = {
       'web.json': sized(CPU, { Parameters: { Cpu: TEXT } }),

@@ -14,7 +14,7 @@ import { type DeployContext, findSavedSettings } from '../../../deploy/planning/
 import type { DockerProject } from '../../../deploy/targets/open-app.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
-import { isSelectorName } from '../../../input/discovery/index.ts';
+import { isSelectorName, splitWords } from '../../../input/discovery/index.ts';
 import type { ResultDocument, SetupStep, TestResult } from '../../../output/result/index.ts';
 import { formatEntries } from '../../../runtime/containers/index.ts';
 import { getStackSettings, type World } from '../../../runtime/world/index.ts';
@@ -181,20 +181,24 @@ function mergeLists(entries: NonNullable<Obstacle['entries']>): NonNullable<Obst
 }
 
 function listImageObstacles(missing: readonly MissingImage[]): readonly Obstacle[] {
-  return missing.map(({ source: { root, name, image = '' } }) => {
-    const words = `${name} ${extractName(image)}`.toLowerCase().split(/[^a-z]+/);
+  return missing.map(({ source: { root, name, image = '' }, isPlaceholder }) => {
+    const toWords = (text: string): readonly string[] => splitWords(text.replace(/\d+/g, ' '));
+    const repository = toWords(extractName(image).replace(/[:@].*/, ''));
+    const words = [...toWords(name), ...toWords(extractName(image))];
     const isNamed = (path: string): boolean =>
-      `${basename(dirname(path))} ${basename(path)}`
-        .toLowerCase()
-        .split(/[^a-z]+/)
-        .some((word) => word !== '' && words.includes(word));
+      toWords(`${basename(dirname(path))} ${basename(path)}`).some((word) => words.includes(word));
+    // A container that is named after a public image, such as Grafana, is meant to run that image.
+    const isVendor =
+      !isPlaceholder &&
+      !image.includes('.dkr.ecr.') &&
+      toWords(name).some((word) => repository.includes(word));
     const used = Object.values(root.projectBuilds ?? {}).map(({ directory, dockerFile }) =>
       resolve(directory, dockerFile),
     );
     const all = listDockerfileChoices(root, name).filter((path) => !used.includes(resolve(path)));
     const [dockerfile, ...others] = [
       ...all.filter(isNamed),
-      ...all.filter((path) => !isNamed(path)),
+      ...all.filter((path) => !isNamed(path) && !isVendor),
     ];
     const lack = `Container ${name} has no image here`;
     if (dockerfile === undefined)

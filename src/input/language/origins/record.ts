@@ -149,7 +149,8 @@ function listInputs({ template, inputs, report }: Evaluation): Origins {
       if (!isObject(declaration) || declaration['Default'] === undefined) return [];
       const isHidden = String(declaration['NoEcho'] ?? false) !== 'false';
       const value = isHidden ? MASK : String(declaration['Default']);
-      return { kind: 'default', input: 'parameter', name, value };
+      const nested = inputs.parentResource && { source: 'a nested template' };
+      return { kind: 'default', input: 'parameter', name, value, ...nested };
     },
   );
   // A parameter that allows only one value is a constant.
