@@ -91,3 +91,67 @@ test('the files choose among the causes of a message', (t) => {
   assert.equal(investigation.cause, 'found');
   assert.match(diagnosis[0].where.path, /^Resources\/Vpc/);
 });
+
+test('words that many messages have are a cause only with their handler code', (t) => {
+  const rate = (reason: string) =>
+    explain(t, [row('CREATE_FAILED', 'RDS::DBInstance'), reason]).investigation.cause;
+  assert.equal(rate(handler('The instance already exists', 'AlreadyExists')), 'found');
+  assert.equal(rate('shop already exists'), 'found');
+  assert.equal(rate(handler('A maintenance action already exists', 'InvalidRequest')), 'likely');
+  assert.equal(
+    rate(
+      'Received response status [FAILED] from custom resource. Message returned: table users already exists',
+    ),
+    'likely',
+  );
+});
+
+test('a template that waits for its listener rule leaves an unattached target group open', (t) => {
+  const lines = [
+    row('CREATE_FAILED', 'ECS::Service', 'Service'),
+    handler(
+      'The target group with targetGroupArn arn:aws:x does not have an associated load balancer.',
+      'InvalidRequest',
+    ),
+  ];
+  const resources = createResources();
+  const rate = () =>
+    explain(t, lines, splitIntoStacks(resources, { Rule: 'web' })).investigation.cause;
+  assert.equal(rate(), 'found');
+  resources.Service.DependsOn = ['Rule'];
+  assert.equal(rate(), 'likely');
+});
+
+test('an update with an opaque physical ID keeps the warning about the live resource', (t) => {
+  const events = (PhysicalResourceId: string) =>
+    JSON.stringify({
+      StackEvents: [
+        {
+          ResourceStatus: 'UPDATE_FAILED',
+          ResourceStatusReason: TAKEN,
+          Timestamp: '2026-03-02T11:00:09Z',
+        },
+        { ResourceStatus: 'UPDATE_IN_PROGRESS', Timestamp: '2026-03-02T11:00:05Z' },
+      ].map((one) => ({
+        ...one,
+        StackName: 'shop',
+        LogicalResourceId: 'Web',
+        ResourceType: 'AWS::ServiceDiscovery::Service',
+        PhysicalResourceId,
+      })),
+    });
+  assert.match(explain(t, [events('srv-e4anhexample0004')]).diagnosis[0].hint, /do not delete it/);
+  assert.match(explain(t, [events('orders')]).diagnosis[0].hint, /^Another resource/);
+});
+
+test('a message without its event warns of the live resource', (t) => {
+  assert.match(explain(t, [TAKEN]).diagnosis[0].hint, /do not delete it.*import-existing/);
+});
+
+test('the failed deletion of a nested stack asks for the events of that stack', (t) => {
+  const [first] = explain(t, [
+    row('DELETE_IN_PROGRESS', 'CloudFormation::Stack', 'shop'),
+    `${row('DELETE_FAILED', 'CloudFormation::Stack', 'Data')} The following resource(s) failed to delete: [Files].`,
+  ]).diagnosis;
+  assert.match(first.hint, /--stack-name '<physical ID of Data>'/);
+});

@@ -13,6 +13,8 @@ export type FailureKind =
   | 'export-update-blocked' // values: importers
   | 'export-delete-blocked' // values: importers
   // Creating or updating a resource
+  | 'signals-missing'
+  | 'group-signals-missing'
   | 'name-conflict' // values: name, and stackId if a stack owns the name
   | 'duplicate-resource' // any other uniqueness violation, such as a listener port
   | 'dependency-not-ready' // may be caused by a missing DependsOn

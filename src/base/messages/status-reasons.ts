@@ -102,6 +102,7 @@ export const STATUS_REASONS: readonly Message[] = [
   },
   {
     pattern: /already (exists|in use|associated)/,
+    handlerCode: 'AlreadyExists',
     hint: 'Another resource already uses this name or identifier. Choose a different one, or find out what owns the existing resource.',
   },
   {

@@ -67,7 +67,16 @@ function adviseOnReason(finding: Finding): Finding {
     isFailureKind(cause?.detail, 'name-conflict')
   ) {
     const name = logicalId?.replace(/^<(\w+)>$/, 'the $1');
-    return { ...finding, code: 'NAME-TAKEN', title: `The name of ${name} is already in use` };
+    // A message without its event does not show the operation.
+    const caution = name !== logicalId && {
+      hint: `If an update replaces the resource, the stack's own live resource has this name, so do not delete it. Otherwise: ${finding.hint}`,
+    };
+    return {
+      ...finding,
+      ...caution,
+      code: 'NAME-TAKEN',
+      title: `The name of ${name} is already in use`,
+    };
   }
   const isStated =
     code === 'SERVICE-NOT-STABLE' && facts?.isUnknownMessage && !describeGap(finding);

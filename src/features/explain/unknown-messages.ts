@@ -56,7 +56,7 @@ export function adviseOnUnknownMessage(
     region,
   }: { readonly stackName?: string | undefined; readonly region?: string | undefined } = {},
 ): Finding {
-  const { code, cause, command, hint = '' } = finding;
+  const { code, cause, command, logicalId, hint = '' } = finding;
   if (!hasUnknownMessage(finding) || command !== undefined) return finding;
   const { reason = '' } = cause ?? {};
   const resources =
@@ -66,7 +66,9 @@ export function adviseOnUnknownMessage(
       all.some((one) => one !== finding && isErrorFinding(one) && one.logicalId === id);
     if (resources.split(', ').every(isReported))
       return { ...finding, hint: `The reason is in the errors of ${resources}.` };
-    const nested = /^Embedded stack (arn:\S+)/.exec(reason)?.[1];
+    const unnamed =
+      logicalId !== null && reason !== '' ? `<physical ID of ${logicalId}>` : undefined;
+    const nested = /^Embedded stack (arn:\S+)/.exec(reason)?.[1] ?? unnamed;
     const next = `aws cloudformation describe-stack-events --stack-name ${quoteShellWord(nested ?? stackName)}${region ? ` --region ${region}` : ''}`;
     return {
       ...finding,

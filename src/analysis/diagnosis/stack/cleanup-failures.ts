@@ -21,9 +21,9 @@ function toFinding(event: ResourceEvent): RawFinding {
     code: 'DELETE-FAILED',
     severity: 'warning',
     logicalId,
-    title: `${logicalId} (${resourceType}) could not be deleted during cleanup`,
+    title: `${logicalId}${resourceType && ` (${resourceType})`} could not be deleted during cleanup`,
     where: null,
     evidence: [{ source: 'stack-event', atMs, text: statusReason }],
-    hint: `${physicalId} still exists, but the stack no longer manages it. If you no longer need it or its data, remove whatever blocks its deletion, then delete it manually.`,
+    hint: `${physicalId || logicalId} still exists, but the stack no longer manages it. If you no longer need it or its data, remove whatever blocks its deletion, then delete it manually.`,
   };
 }

@@ -1,7 +1,6 @@
 import {
   type EpochMs,
   extractName,
-  type JsonObject,
   type LogicalId,
   type SourceSpan,
 } from '../../../base/common/index.ts';
@@ -32,7 +31,7 @@ export function createFailureFinding(context: DiagnosisContext, event: FailureEv
   const path = cause.detail?.path;
   const quoted =
     resource && !path ? findQuotedProperty(cause.reason, resource, context.resources) : undefined;
-  const hint = getHint(event, resource?.properties ?? {});
+  const hint = getHint(event);
   const owner = quoted?.resource.logicalId ?? logicalId;
   return {
     code,
@@ -137,9 +136,9 @@ const OWN_RESOURCE =
   "An update that replaces a resource creates the new one first. Unless it changes the name or identifier, what exists is the stack's own live resource, so do not delete it.";
 const KEEP_DATA = 'A replacement starts without the old data, so undo the change if you need that.';
 
-function getHint(event: FailureEvent, properties: JsonObject): string | undefined {
+function getHint(event: FailureEvent): string | undefined {
   const { detail, reason } = event.cause;
-  if (isFailureKind(detail, 'name-conflict')) return getNameConflictHint(event, properties);
+  if (isFailureKind(detail, 'name-conflict')) return getNameConflictHint(event);
   if (!detail && event.status === 'UPDATE_FAILED' && /\balready exists\b/.test(reason))
     return `${OWN_RESOURCE} Otherwise, find out what owns the existing one.`;
   if (!isFailureKind(detail, 'export-update-blocked', 'export-delete-blocked')) return detail?.hint;
@@ -148,7 +147,7 @@ function getHint(event: FailureEvent, properties: JsonObject): string | undefine
 }
 
 /** A replaced resource keeps its name until its replacement exists (CloudFormation rule L33). */
-function getNameConflictHint(event: FailureEvent, properties: JsonObject): string {
+function getNameConflictHint(event: FailureEvent): string {
   const { name = '', stackId } = event.cause.detail?.values ?? {};
   const stackName = stackId?.split('/')[1];
   if (name.startsWith('fsmt-'))
@@ -165,15 +164,20 @@ function getNameConflictHint(event: FailureEvent, properties: JsonObject): strin
   if (isReplacement) {
     return `This update replaces the resource, and the old one keeps the name until the new one exists. ${KEEP_DATA} ${rename}`;
   }
-  const current = extractName((event.type === 'stack-resource' && event.physicalId) || '');
-  const isRenamed =
-    name !== '' && !name.includes(current) && Object.values(properties).includes(current);
-  if (isUpdate && !isRenamed) return `${OWN_RESOURCE} ${KEEP_DATA} ${rename}`;
+  if (isUpdate && !hasOtherName(event, name)) return `${OWN_RESOURCE} ${KEEP_DATA} ${rename}`;
   // Automatic import needs the identifier in the template, which rules out ARNs and URLs
   // (CloudFormation rule C11).
   const isDerived = /^(arn:|https?:)/.test(name);
   const option = isDerived ? '"deploy --resources-to-import"' : '--import-existing-resources';
   return `Another resource already has this name. ${rename} To adopt a resource that an earlier stack retained, use ${option}.`;
+}
+
+/** Whether the physical ID shows that the update renames the resource. An ID such as `sg-0123abcd` shows nothing. */
+function hasOtherName(event: FailureEvent, name: string): boolean {
+  const physicalId = event.type === 'stack-resource' ? event.physicalId : '';
+  const current = extractName(physicalId);
+  const isOpaque = /^[a-z]+-[\da-z]{8,}$|[\da-f]{8}/.test(current);
+  return !isOpaque && !name.includes(current) && !physicalId.includes(name);
 }
 
 function formatTitle(event: FailureEvent): string {

@@ -2,10 +2,12 @@
 
 import { dirname } from 'node:path';
 import type { Paste } from '../../../analysis/evidence/index.ts';
-import { MINUTE_MS } from '../../../base/common/index.ts';
+import { getAtPath, type JsonValue, MINUTE_MS } from '../../../base/common/index.ts';
+import { isFailureKind } from '../../../base/events/index.ts';
 import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
 import { findMessage, START_ERRORS, STATUS_REASONS } from '../../../base/messages/index.ts';
 import type { DocumentParts } from '../../../deploy/documents/result-document.ts';
+import type { Template } from '../../../input/template/index.ts';
 import type {
   AreaCoverage,
   Investigation,
@@ -38,12 +40,13 @@ export interface Inquiry {
   readonly accountStep: NextStep | undefined;
 }
 
+const CUSTOM_FAILURE = '[FAILED] from custom resource';
 /** No file shows what a program does. */
 const PROGRAM_AREAS: readonly AreaCoverage['area'][] = ['container-start', 'health'];
 
 export function concludeInquiry(inquiry: Inquiry): Investigation {
   const { stacks, findings, ranked, selection, checked } = inquiry;
-  const cause = rateCause(findings, checked !== undefined);
+  const cause = rateCause(findings, checked?.stack.target.template);
   const otherErrors = ranked.filter(
     ({ support, fault }) => support === 'contradicted' && isErrorFinding(fault),
   ).length;
@@ -70,15 +73,17 @@ export function concludeInquiry(inquiry: Inquiry): Investigation {
   };
 }
 
-/** @param hasFiles - Whether a template was checked. It would have confirmed one of a message's several causes */
-export function rateCause(findings: readonly Finding[], hasFiles = false): Investigation['cause'] {
+/** @param template - The one that was checked. It would have confirmed one of a message's several causes */
+export function rateCause(
+  findings: readonly Finding[],
+  template?: Template,
+): Investigation['cause'] {
   const understood = findings.filter(
     (one) => statesCause(one) && !hasUnknownMessage(one) && !isReferral(one),
   );
-  const isUndecided = ({ support, evidence }: Finding): boolean =>
-    hasFiles &&
-    !support &&
-    evidence.some(({ text }) => findMessage(START_ERRORS, text)?.hasSeveralCauses);
+  const isUndecided = (one: Finding): boolean =>
+    !one.support &&
+    (hasOtherHandlerCode(one) || (template !== undefined && isOpenIn(template, one)));
   if (understood.length > 0) return understood.every(isUndecided) ? 'likely' : 'found';
   const errors = findings.filter(isErrorFinding);
   const crashes = errors.filter((one) => !one.support && endsWithError(one));
@@ -86,12 +91,34 @@ export function rateCause(findings: readonly Finding[], hasFiles = false): Inves
   return crashes.length > 0 || errors.some(({ support }) => support) ? 'likely' : 'unknown';
 }
 
+/** Whether a message has several causes, or the template already has what its hint advises. */
+function isOpenIn({ body }: Template, { cause, evidence, logicalId }: Finding): boolean {
+  const read = (id: unknown, key: string): JsonValue | undefined =>
+    getAtPath(body, ['Resources', String(id), key]);
+  if (isFailureKind(cause?.detail, 'target-group-not-attached'))
+    return [read(logicalId, 'DependsOn')]
+      .flat()
+      .some((id) => /::Listener(Rule)?$/.test(String(read(id, 'Type'))));
+  return (
+    isFailureKind(cause?.detail, 'signals-missing', 'group-signals-missing') ||
+    evidence.some(({ text }) => findMessage(START_ERRORS, text)?.hasSeveralCauses)
+  );
+}
+
+/** A type without a handler gives no code, which leaves the words to decide. */
+function hasOtherHandlerCode({ cause, facts }: Finding): boolean {
+  const { reason = '', detail } = cause ?? {};
+  const expected = findMessage(STATUS_REASONS, reason)?.handlerCode;
+  if (expected === undefined || facts?.isNamed || reason.includes(expected)) return false;
+  return reason.includes(CUSTOM_FAILURE) || (!detail && reason.includes('HandlerErrorCode: '));
+}
+
 /** Such a message is known, but the reason is elsewhere, or in the words of the user's own function. */
 function isReferral({ cause, support, facts }: Finding): boolean {
   if (support || facts?.isNamed) return false;
   const { reason = '' } = cause ?? {};
   const known = findMessage(STATUS_REASONS, reason);
-  return known ? known.isReferral === true : reason.includes('[FAILED] from custom resource');
+  return known ? known.isReferral === true : reason.includes(CUSTOM_FAILURE);
 }
 
 /** After the account itself, only the calls that CloudFormation made can say more about a message. */
