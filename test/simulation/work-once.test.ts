@@ -1,9 +1,15 @@
 import assert from 'node:assert/strict';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { writeProjectWithHistory } from '../../scripts/bench/projects.ts';
 import { nextInt, seedRandom } from '../../src/base/common/index.ts';
 import { runWithReuse } from '../../src/base/host/index.ts';
 import { compileOnce } from '../../src/deploy/planning/compile-once.ts';
+import { createWorkspace } from '../../src/deploy/workspace/workspace.ts';
+import { narrowToFaults } from '../../src/features/check/select/partial-check.ts';
+import { runDeploy } from '../../src/features/stacks/deploy.ts';
 import { compile } from '../../src/input/language/index.ts';
 import { parseTemplate } from '../../src/input/template/index.ts';
 import { createTempDir, listLastOperations, overcast } from '../support/command.ts';
@@ -53,4 +59,58 @@ test('the trials of a blocked change share the replay of a faulty base', (t) => 
   // A replay for each trial would take over 400.
   assert.ok(operations.length <= 180, `${operations.length} operations`);
   assert.equal(stdout.match(/^error\[/gm)?.length, 1, stdout);
+});
+
+test('a search for placeholders is repeated only for another template', async (t) => {
+  let count = 0;
+  const onOperation = () => {
+    count += 1;
+  };
+  subscribe('overcast-cfn:operation', onOperation);
+  t.after(() => unsubscribe('overcast-cfn:operation', onOperation));
+  const target = join(createTempDir(t), 'data.yml');
+  const deploy = async (version: string) => {
+    writeFileSync(
+      target,
+      `Parameters: { Name: { Type: String } }
+Resources:
+  Data:
+    Type: AWS::RDS::DBInstance
+    Properties: { DBName: !Ref Name, Engine: postgres, EngineVersion: '${version}', AllocatedStorage: '20',
+      DBInstanceClass: db.t3.micro, MasterUsername: shop, ManageMasterUserPassword: true }`,
+    );
+    count = 0;
+    const { result } = await runDeploy(createWorkspace(), {
+      target,
+      invent: true,
+      runtime: 'simulation',
+    });
+    return {
+      count,
+      answer: [result.verdict, result.inventions, result.diagnosis.map(({ code }) => code)],
+    };
+  };
+  const versions = ['15.3', '15.3', '17', '14.2'];
+  const alone = [];
+  for (const version of versions) alone.push(await deploy(version));
+  await runWithReuse(async () => {
+    for (const [at, version] of versions.entries()) {
+      const shared = await deploy(version);
+      assert.deepEqual(shared.answer, alone[at].answer, version);
+      assert.equal(
+        shared.count < alone[at].count,
+        at === 1,
+        `${version}: ${shared.count} of ${alone[at].count}`,
+      );
+    }
+  });
+});
+
+test('a trial keeps the base unless the check has a new error or another base', () => {
+  const keepsBase = (...diagnosis) =>
+    narrowToFaults({ result: { diagnosis }, all: [], selected: [] }, {}).keepsBase;
+  const warning = { code: 'DATA-LOSS', severity: 'warning', stackName: 'web', introduced: true };
+  assert.equal(keepsBase(warning), true);
+  assert.equal(keepsBase(warning, { ...warning, severity: 'error' }), undefined);
+  assert.equal(keepsBase(warning, { ...warning, code: 'BASE-FAILED' }), undefined);
 });

@@ -1,5 +1,6 @@
 // Gives each stack that has an error a search of its own for placeholders that work.
 
+import { computeDigest } from '../../base/common/index.ts';
 import {
   type Finding,
   identifyProblem,
@@ -28,6 +29,16 @@ const RETRIES_MAX = 12;
 interface PlaceholderSearch<T> {
   readonly survey: Surveyor;
   run(targets: readonly StackTarget[]): Promise<T>;
+  /** The searches of other deployments with the same options, if all begin with an empty account. */
+  readonly finished?: Map<string, FinishedSearch> | undefined;
+}
+
+/** A search whose errors occurred with only the stacks that it needs, and that changed none of those. */
+export interface FinishedSearch extends Readonly<RetryBudget> {
+  readonly stackName: string;
+  readonly seen: readonly string[];
+  readonly independent: readonly string[];
+  readonly choices: Parameters<typeof applyChoices>[1] | undefined;
 }
 
 interface StackSearch extends RetryBudget {
@@ -92,7 +103,7 @@ async function searchFailedStacks(
 ): Promise<readonly StackTarget[]> {
   let { targets } = whole;
   let needs: readonly ReadonlySet<number>[] | undefined;
-  const searched = new Map<string, StackSearch>();
+  const searched = new Map<string, FinishedSearch>();
   for (const stack of stacks) {
     const errors = listErrors(whole, stack.stackName);
     if (errors.every((error) => stack.seen.has(identifyProblem(error)))) continue;
@@ -103,8 +114,9 @@ async function searchFailedStacks(
     needs ??= listNeededStacks(surveys);
     const needed = needs[stack.index] ?? new Set();
     const key = identifySearch(stack, errors, surveys, needed);
-    const original = searched.get(key);
-    if (original?.isReproduced) {
+    const shared = search.finished && identifyInputs(stack, errors, surveys, needed);
+    const original = searched.get(key) ?? (shared && search.finished?.get(shared));
+    if (original) {
       targets = copySearch(original, stack, targets);
       continue;
     }
@@ -112,7 +124,10 @@ async function searchFailedStacks(
     const isShared = found.some((target, at) => at !== stack.index && target !== targets[at]);
     if (!isShared) {
       targets = found;
-      searched.set(key, stack);
+      if (!stack.isReproduced) continue;
+      const finished = finishSearch(stack, found);
+      searched.set(key, finished);
+      if (shared) search.finished?.set(shared, finished);
     } else if (!breaksOthers(await search.run(targets), await search.run(found), stack, needs))
       return found;
   }
@@ -143,9 +158,46 @@ function identifySearch(
   ]);
 }
 
+/** Equal in the revisions and trials of a check that do not edit what the stack needs. Undefined if other files can matter. */
+function identifyInputs(
+  { stackName, retries }: StackSearch,
+  errors: readonly Finding[],
+  surveys: readonly Survey[],
+  needed: ReadonlySet<number>,
+): string | undefined {
+  const used = surveys.filter((_, at) => needed.has(at));
+  if (
+    used.some(
+      ({ tree, target }) => tree.length !== 1 || /Transform|::MODULE/.test(target.template.text),
+    )
+  )
+    return undefined;
+  const inputs = used.map(({ target }) => {
+    // Each revision has its files in another directory.
+    const { template, files, origins, profiles = {}, projectBuilds, ...others } = target;
+    const images = Object.entries(profiles).map(([image, { origin, ...profile }]) => [
+      image,
+      profile,
+    ]);
+    return [template.body, files.substitutions, files.world, images, others];
+  });
+  return computeDigest(
+    'sha256',
+    JSON.stringify([stackName, retries, errors.map(identifyProblem), inputs]),
+  );
+}
+
+function finishSearch(
+  { index, stackName, retries, seen, independent }: StackSearch,
+  targets: readonly StackTarget[],
+): FinishedSearch {
+  const choices = targets[index]?.files.substitutions?.choices;
+  return { stackName, retries, seen: [...seen], independent: [...independent], choices };
+}
+
 /** Gives a copy the values of its original. The next run of all stacks tries them. */
 function copySearch(
-  original: StackSearch,
+  original: FinishedSearch,
   copy: StackSearch,
   targets: readonly StackTarget[],
 ): readonly StackTarget[] {
@@ -158,7 +210,7 @@ function copySearch(
   copy.retries = original.retries;
   copy.independent.push(...original.independent.map(rename));
   for (const key of original.seen) copy.seen.add(rename(key));
-  const choices = targets[original.index]?.files.substitutions?.choices;
+  const { choices } = original;
   return targets.map((one, at) =>
     choices && at === copy.index ? applyChoices(one, choices) : one,
   );

@@ -1,11 +1,14 @@
-import { receiveAbort } from '../../base/host/index.ts';
+import { receiveAbort, reuseWork } from '../../base/host/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
 import { lintPlannedStack } from '../../deploy/planning/check-request.ts';
 import {
   applyChoices,
   type PlaceholderAttempt,
 } from '../../deploy/planning/placeholder-retries.ts';
-import { searchPlaceholders } from '../../deploy/planning/placeholder-search.ts';
+import {
+  type FinishedSearch,
+  searchPlaceholders,
+} from '../../deploy/planning/placeholder-search.ts';
 import { createSurveyor, findRootName } from '../../deploy/planning/placeholder-survey.ts';
 import { sharePlaceholders } from '../../deploy/planning/placeholder-table.ts';
 import {
@@ -24,6 +27,7 @@ import {
 } from '../../deploy/workspace/transaction.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
+import { identifySimulation } from './reuse-key.ts';
 
 type Plan = ReturnType<typeof planAll>;
 
@@ -83,7 +87,21 @@ export async function planWithPlaceholders(
   const first = await judge(initial, plan);
   const run = (targets: readonly StackTarget[]) =>
     judge(targets, planStacks(targets), first.prediction);
-  return searchPlaceholders(first, { survey, run });
+  return searchPlaceholders(first, { survey, run, finished: shareSearches(context) });
+}
+
+/** The revisions of a check mostly repeat the errors of a stack, and so its search. */
+function shareSearches({
+  tx,
+  request,
+  scenario,
+}: DeployContext): Map<string, FinishedSearch> | undefined {
+  if (tx.worlds.some(({ engine }) => Object.keys(engine.stacks).length > 0)) return undefined;
+  const { purpose, ...options } = request;
+  const key = identifySimulation({ ...options, stacks: [], stackName: '', predict: true }, [], {
+    scenario,
+  });
+  return reuseWork(`searches ${key}`, () => new Map<string, FinishedSearch>());
 }
 
 /** Keeps the predictions of the stacks that the new values do not affect. */

@@ -22,6 +22,7 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
     onlyAffected,
     requiredStacks,
     focusedEnvironment,
+    keepsBase,
     context,
     base,
     baseAssembly,

@@ -2,7 +2,7 @@
 
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import type { ResultDocument } from '../../../output/result/index.ts';
-import { isNewFault } from '../../../output/result/index.ts';
+import { isNewError, isNewFault } from '../../../output/result/index.ts';
 import { validateTargets } from '../../stacks/validate.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
@@ -14,7 +14,10 @@ interface PartialCheck {
   readonly selected: readonly SelectedEnvironment[];
 }
 
-/** A trial needs only the stacks that have a new fault, and those that its change can affect. */
+/**
+ * A trial needs only the stacks that have a new fault, and those that its change can affect. If the
+ * named base has given only warnings, no other base can explain them.
+ */
 export function narrowToFaults(
   { result, all, selected }: PartialCheck,
   request: CheckRequest,
@@ -22,12 +25,16 @@ export function narrowToFaults(
   const needsAll =
     result.diagnosis.some(({ code }) => code === 'BASE-FAILED') ||
     selected.some(({ isNew }) => isNew);
-  if (needsAll || request.onlyAffected === false) return request;
+  if (needsAll) return request;
   const faults = result.diagnosis.filter(isNewFault);
+  const narrowed: CheckRequest = faults.some(isNewError)
+    ? request
+    : { ...request, keepsBase: true };
+  if (request.onlyAffected === false) return narrowed;
   const requiredStacks = all
     .flatMap(({ project }) => project.stacks.map(({ name }) => name))
     .filter((name) => faults.some(({ stackName }) => stackName.startsWith(name)));
-  return { ...request, onlyAffected: true, requiredStacks };
+  return { ...narrowed, onlyAffected: true, requiredStacks };
 }
 
 /** Whether a stack that was left out could alter the outcome. */

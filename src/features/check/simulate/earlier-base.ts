@@ -53,6 +53,8 @@ export interface GroupChange {
   readonly head: readonly StackTarget[];
   readonly hasApp: boolean;
   readonly ancestors: Ancestors;
+  /** Set if no update to the base is in doubt. */
+  readonly keepsBase: boolean;
   note(text: string): void;
   /** Whether the configuration of the base accepts a fault, with which the team has then deployed. */
   isAccepted(error: FindingResult): boolean;
@@ -100,7 +102,7 @@ export async function updateDeployed(change: GroupChange): Promise<Outcome> {
   const doubts = isBlocked
     ? [suspectRevert, suspectRollback]
     : [result.base?.createdInstead ? suspectRevert : suspectPendingLoss];
-  for (const suspect of doubts) {
+  for (const suspect of change.keepsBase ? [] : doubts) {
     const doubt = await suspect(attempt, change);
     if (doubt === 'interrupted') return { ...outcome, interrupted: true };
     const earlier = doubt && (await updateAfterReplay(attempt, doubt, change));

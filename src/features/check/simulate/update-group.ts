@@ -154,6 +154,7 @@ function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<Outc
     head,
     hasApp: group.app !== undefined,
     ancestors: change.earlier,
+    keepsBase: change.request.keepsBase === true,
     note: (text) => options.note?.(text),
     selectReached: (from, to) =>
       selectReachedStacks(from, to, [change.base, ...change.earlier.opened]),
