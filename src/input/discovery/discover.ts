@@ -5,6 +5,7 @@ import { doubtUnreadValues } from './deploy/unread-deployments.ts';
 import { listDeployments } from './environments/list-deployments.ts';
 import {
   findDefaultEnvironment,
+  isForOtherEnvironments,
   omitOtherEnvironments,
   resolveEnvironment,
   setSelectors,
@@ -104,7 +105,7 @@ export function* discoverInSteps(
     environment && (isNamed || names.length > 1)
       ? setSelectors(chosen, { environment, names, isNamed, survey })
       : chosen;
-  const linked = yield* createStacks(configured, survey, files, guessesOutputs);
+  const linked = yield* createStacks(configured, survey, files, { guessesOutputs, environment });
   const used = new Set(linked.stacks.map(({ template }) => template));
   const parameterChoices = configured
     .filter(({ path }) => used.has(path))
@@ -136,7 +137,7 @@ function* createStacks(
   roots: readonly ConfiguredRoot[],
   survey: NamedSurvey,
   files: ProjectFiles,
-  guessesOutputs: boolean,
+  { guessesOutputs = false, environment }: DiscoveryOptions,
 ): Steps<
   Required<
     Pick<Project, 'stacks' | 'unused' | 'choices' | 'candidates' | 'exports' | 'copies' | 'linking'>
@@ -185,6 +186,7 @@ function* createStacks(
       deployment,
       isDeployed,
       isUnused,
+      isElsewhere: environment !== undefined && isForOtherEnvironments(survey, path, environment),
     };
     const hasService = isChecked && !isUnused;
     if (template)

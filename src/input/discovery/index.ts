@@ -118,7 +118,7 @@ export async function loadBuildComparison() {
   const parse = await loadInstructionParser();
   return { compareBuilds: compareBuilds.bind(undefined, parse), listChangedSources };
 }
-export { findCommandWithout, findEarlierCommand } from './deploy/stated-order.ts';
+export { findCommandWithout, findEarlierCommand, isListedBefore } from './deploy/stated-order.ts';
 export { findUpdatingScript, isComputedByDeployment } from './deploy-commands.ts';
 export { isCopied, listCopies } from './images/context-sources.ts';
 export { copiesFromAbove } from './images/dockerfiles.ts';

@@ -310,6 +310,8 @@ export interface ParsedStack {
   readonly earlierProviders?: readonly string[];
   /** Whether it has a service that nothing deploys. `hasService` is then false. */
   readonly isUnused?: boolean;
+  /** Whether its path, or each of its commands and parameter files, names another environment. */
+  readonly isElsewhere?: boolean;
   /** Whether a parameter without a value may take an output of the same name. */
   readonly guessesOutputs?: boolean;
 }

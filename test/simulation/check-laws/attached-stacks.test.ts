@@ -12,7 +12,12 @@ import {
   rule,
   splitIntoStacks,
 } from '../../support/attached-project.ts';
-import { checkProject, checkPullRequest, createChooser } from '../../support/generated-project.ts';
+import {
+  checkProject,
+  checkPullRequest,
+  createChooser,
+  listNewCodes,
+} from '../../support/generated-project.ts';
 import { listSeeds, SEEDS } from '../../support/seeds.ts';
 
 const OLD_FAULTS = {
@@ -152,4 +157,75 @@ test('a script must deploy an attachment before the change that needs it', async
     (await checkPullRequest(t, { ...base, ...script }, { ...head, ...script })).code;
   assert.equal(await run(deployInOrder('platform', 'extras', 'web')), 0);
   assert.equal(await run(deployInOrder('platform', 'web', 'extras')), 1);
+});
+
+test('an attachment that only one environment deploys does not serve another', async (t) => {
+  const scripts = (...names: string[][]) =>
+    Object.fromEntries(
+      ['dev', 'prod'].map((stage, at) => [
+        `deploy-${stage}.sh`,
+        deployInOrder(...names[at])['deploy.sh'].replace(/--stack-name \w+/g, `$&-${stage}`),
+      ]),
+    );
+  const [without, all] = [
+    ['platform', 'web'],
+    ['platform', 'routes', 'web'],
+  ];
+  const base = { ...splitIntoStacks(createResources()), ...scripts(without, without) };
+  const moved = splitIntoStacks(createResources(), { Egress: 'routes' });
+  const run = async (stated) =>
+    (await checkProject(t, { ...base, ...moved, ...stated }, '--environment', 'prod')).code;
+  assert.equal(await run(scripts(all, all)), 0);
+  assert.equal(await run(scripts(all, without)), 1);
+});
+
+test('a restriction that no command deploys neither blocks a service nor hides its fault', async (t) => {
+  const resources = {
+    ...createResources(),
+    Acl: resource('EC2::NetworkAcl', { VpcId: ref('Vpc') }),
+    Isolation: resource('EC2::SubnetNetworkAclAssociation', {
+      SubnetId: ref('A'),
+      NetworkAclId: ref('Acl'),
+    }),
+  };
+  const files = splitIntoStacks(resources, { Acl: 'quarantine', Isolation: 'quarantine' });
+  const { code, result } = await checkProject(t, files);
+  assert.equal(code, 0);
+  assert.match(JSON.stringify(result.diagnosis), /If quarantine\.json is deployed/);
+  assert.equal(
+    (await checkProject(t, { ...files, ...deployInOrder('platform', 'quarantine', 'web') })).code,
+    1,
+  );
+  const closed = { ...files, 'web.json': files['web.json'].replaceAll('3000', '3001') };
+  assert.equal((await checkPullRequest(t, files, closed)).code, 1);
+});
+
+test('a change that needs an attachment which no command deploys passes with that condition', async (t) => {
+  const resources = createResources();
+  resources.Debug = resource('EC2::SecurityGroupIngress', {
+    ...resources.Ingress.Properties,
+    ToPort: 9000,
+  });
+  const { Ingress, ...lacking } = resources;
+  const [base, head] = [resources, lacking].map((all) => splitIntoStacks(all, { Debug: 'debug' }));
+  const { code, result } = await checkPullRequest(t, base, head);
+  assert.deepEqual([code, listNewCodes(result)], [6, ['MAY-BE-REJECTED']]);
+  const stated = { 'overcast-cfn.yml': 'stacks: { debug: {} }' };
+  assert.equal((await checkPullRequest(t, { ...base, ...stated }, { ...head, ...stated })).code, 0);
+});
+
+test('a stack with an old fault cannot add what a change needs', async (t) => {
+  const resources = { ...createResources(), Old: OLD_FAULTS['an unknown reference'] };
+  const script = deployInOrder('platform', 'extras', 'web');
+  const base = { ...splitIntoStacks(resources, { Ingress: 'extras', Old: 'extras' }), ...script };
+  const head = {
+    ...base,
+    'web.json': base['web.json'].replaceAll('3000', '3001'),
+    'extras.json': base['extras.json'].replace('"ToPort": 3000', '"ToPort": 3001'),
+  };
+  const { result } = await checkPullRequest(t, base, head);
+  assert.deepEqual(
+    [result.failsLikeBase, listNewCodes(result).includes('TASK-CANNOT-REACH')],
+    [undefined, true],
+  );
 });

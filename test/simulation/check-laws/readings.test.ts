@@ -146,3 +146,78 @@ test('a template does not get the name of the stack whose export it passes on', 
     ['platform', 'web'],
   );
 });
+
+const deployCommand = (name: string) => deployInOrder(name)['deploy.sh'].trim();
+/** Each deploys the platform, and then two stacks in their order. Where it can, it lists them the other way round. */
+const PIPELINES = {
+  'a conditional block': (...names: string[]) => ({
+    'deploy.sh': `if [ -n "$CI" ]; then\n${deployInOrder('platform', ...names)['deploy.sh']}fi\n`,
+  }),
+  'the steps of a conditional job': (...names: string[]) => ({
+    '.github/workflows/deploy.yml': JSON.stringify({
+      on: 'push',
+      jobs: {
+        all: {
+          if: "github.ref == 'refs/heads/main'",
+          steps: ['platform', ...names].map((name) => ({ run: deployCommand(name) })),
+        },
+      },
+    }),
+  }),
+  'jobs that need each other': (first: string, second: string) => ({
+    '.github/workflows/deploy.yml': JSON.stringify({
+      on: 'push',
+      jobs: {
+        [second]: { needs: first, steps: [{ run: deployCommand(second) }] },
+        [first]: { steps: ['platform', first].map((name) => ({ run: deployCommand(name) })) },
+      },
+    }),
+  }),
+  'the stages of GitLab': (first: string, second: string) => ({
+    '.gitlab-ci.yml': JSON.stringify({
+      stages: ['platform', first, second],
+      ...Object.fromEntries(
+        [second, first, 'platform'].map((stage) => [
+          stage,
+          { stage, script: [deployCommand(stage)] },
+        ]),
+      ),
+    }),
+  }),
+  'the run order of CodePipeline': (first: string, second: string) => {
+    const Actions = [second, first, 'platform'].map((Name, at) => ({
+      Name,
+      RunOrder: 3 - at,
+      ActionTypeId: { Category: 'Deploy', Owner: 'AWS', Provider: 'CloudFormation', Version: '1' },
+      Configuration: {
+        ActionMode: 'CREATE_UPDATE',
+        StackName: Name,
+        TemplatePath: `Source::${Name}.json`,
+      },
+    }));
+    const Pipeline = resource('CodePipeline::Pipeline', { Stages: [{ Name: 'Deploy', Actions }] });
+    return { 'pipeline.json': JSON.stringify({ Resources: { Pipeline } }) };
+  },
+  'the dependencies of Sceptre': (first: string, second: string) => ({
+    'config/config.yaml': 'project_code: shop',
+    ...Object.fromEntries(
+      ['platform', first, second].map((name, at, all) => [
+        `config/all/${name}.yaml`,
+        JSON.stringify({
+          stack_name: name,
+          template: { path: `${name}.json` },
+          dependencies: all.slice(0, at).map((one) => `all/${one}.yaml`),
+        }),
+      ]),
+    ),
+  }),
+};
+
+for (const [title, toFiles] of Object.entries(PIPELINES))
+  test(`no reading contradicts ${title}`, async (t) => {
+    const [base, head] = [BEFORE, CHANGES.handover].map((values) => build(['api', 'site'], values));
+    const run = async (stated) =>
+      (await checkPullRequest(t, { ...base, ...stated }, { ...head, ...stated })).code;
+    assert.equal(await run(toFiles('api', 'site')), 1);
+    assert.ok([0, 6].includes(await run(toFiles('site', 'api'))));
+  });

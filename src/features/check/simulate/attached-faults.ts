@@ -1,7 +1,7 @@
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
 import type { Outcome } from '../../../deploy/requests/outcomes.ts';
 import type { Project, ProjectFiles } from '../../../input/discovery/index.ts';
-import type { FindingResult } from '../../../output/result/index.ts';
+import { type FindingResult, isNewError } from '../../../output/result/index.ts';
 import { keepAttachments } from './attachments-only.ts';
 import { type GroupRun, isInterrupted, listOwnFindings, listProblems } from './guessed-links.ts';
 import { selectOutcomes } from './results/select-outcomes.ts';
@@ -60,6 +60,7 @@ export async function isolateAttachedFaults(
       choices: [...choices, ...listProblems(run, broken.stackName, project, effect)],
     };
   }
+  if (run !== first) run = await omitNewAttachments(run, context);
   const { stacks } = run;
   if (run === first && !stacks.some(isIncidental)) return run;
   const advice = stacks
@@ -75,6 +76,27 @@ export async function isolateAttachedFaults(
     advice,
   );
   return { ...run, outcomes: [...kept, ...outcomes] };
+}
+
+/** A stack that fails cannot add anything, so the others must also work with the attachments of its base. */
+async function omitNewAttachments(
+  run: GroupRun,
+  { before = [], deploy, isChanged }: GroupContext,
+): Promise<GroupRun> {
+  const stacks = run.stacks.map((stack) => {
+    const old = before.find(({ stackName }) => stackName === stack.stackName);
+    if (!old || !stack.faultyResources || !isChanged(stack)) return stack;
+    const template = { ...stack.template, body: old.template.body };
+    return keepAttachments(
+      { ...stack, template, parameters: old.parameters },
+      stack.faultyResources,
+    );
+  });
+  const fails = (outcomes: readonly Outcome[]): boolean =>
+    isInterrupted(outcomes) || outcomes.some(({ result }) => result.diagnosis.some(isNewError));
+  if (fails(run.outcomes) || stacks.every((one) => run.stacks.includes(one))) return run;
+  const outcomes = await runGroup(stacks, deploy);
+  return fails(outcomes) ? { ...run, stacks, outcomes } : run;
 }
 
 export function omitStack(

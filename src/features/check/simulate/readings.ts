@@ -1,27 +1,21 @@
-import { posix } from 'node:path';
-import { escapeRegExp } from '../../../base/common/index.ts';
-import {
-  isListedDependency,
-  type LinkedTarget,
-} from '../../../deploy/planning/parameter-sources.ts';
+// A conflict between stacks is certain only if it occurs in every reading of the project that fits its files.
+
+import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
 import { findRootName } from '../../../deploy/planning/placeholder-survey.ts';
 import { readFootprint } from '../../../deploy/planning/stack-footprint.ts';
 import { isSameStack } from '../../../deploy/targets/base-targets.ts';
-import { findCommandWithout, findEarlierCommand } from '../../../input/discovery/index.ts';
-import type { FindingResult } from '../../../output/result/index.ts';
+import {
+  findEarlierCommand,
+  isListedBefore,
+  type ProjectStack,
+} from '../../../input/discovery/index.ts';
 import { listNames, listWithDependencies } from '../../stacks/index.ts';
-import { type GroupContext, isolateAttachedFaults, omitStack } from './attached-faults.ts';
-import { addDependencies, type GroupRun, isInterrupted, listOwnFindings } from './guessed-links.ts';
-import { runGroup } from './run-group.ts';
-
-// A conflict between stacks is certain only if it occurs in every reading of the project that fits its files.
-
-type Stacks = readonly LinkedTarget[];
+import type { GroupContext } from './attached-faults.ts';
+import { addDependencies, type GroupRun, isInterrupted } from './guessed-links.ts';
+import { tryOmissions, warnOfNeededStacks } from './omitted-stacks.ts';
+import { listConflicts, passes, rerun, type Stacks, toWarning } from './reading-runs.ts';
 
 const ORDERS_MAX = 6;
-const OMISSIONS_MAX = 3;
-/** How AWS reports that something else has a name, a number or an export. */
-const CONFLICT = /\balready\b|\bin use\b|conflict|duplicate|more than one load balancer/i;
 
 /**
  * Returns the run of a reading without conflicts, with a warning for each conflict of another. Otherwise returns `run`.
@@ -37,41 +31,9 @@ export async function tryOtherReadings(
   if (isInterrupted(run.outcomes)) return run;
   const other = (await tryOrders(first, context)) ?? (await tryOmissions(first, context));
   if (other || !passes(run)) return other ?? run;
-  return (await followCommands(first, context)) ?? warnOfOppositeOrder(run, context);
-}
-
-function listErrors({ outcomes }: GroupRun): readonly FindingResult[] {
-  return outcomes
-    .flatMap(({ result }) => result.diagnosis)
-    .filter(({ severity, introduced }) => severity === 'error' && introduced !== false);
-}
-
-/** Includes those that the base has. */
-function listAllConflicts({ outcomes }: GroupRun): readonly FindingResult[] {
-  return outcomes
-    .flatMap(({ result }) => result.diagnosis)
-    .filter(
-      ({ severity, title, evidence }) =>
-        severity === 'error' &&
-        [title, ...evidence.map(({ text }) => text)].some((text) => CONFLICT.test(text)),
-    );
-}
-
-function listConflicts(run: GroupRun): readonly FindingResult[] {
-  return listAllConflicts(run).filter(({ introduced }) => introduced !== false);
-}
-
-function passes(run: GroupRun): boolean {
-  return listErrors(run).length === 0;
-}
-
-async function rerun(
-  { choices }: GroupRun,
-  stacks: Stacks,
-  context: GroupContext,
-): Promise<GroupRun> {
-  const outcomes = await runGroup(stacks, context.deploy);
-  return { ...(await isolateAttachedFaults({ stacks, outcomes, choices }, context)), choices };
+  const ordered =
+    (await followCommands(first, context)) ?? (await warnOfOppositeOrder(run, context));
+  return warnOfNeededStacks(stacks, ordered, context);
 }
 
 /** Moves each stack that fails behind the other changed stacks, until the order passes or repeats. */
@@ -86,7 +48,7 @@ async function tryOrders(first: GroupRun, context: GroupContext): Promise<GroupR
     order = order.toSorted(
       (a, b) => Number(failed.includes(a.stackName)) - Number(failed.includes(b.stackName)),
     );
-    const stacks = deployInOrder(first.stacks, order, context);
+    const stacks = deployInOrder(first.stacks, order, context, isListedBefore);
     const key = listNames(stacks).join();
     if (seen.has(key)) break;
     seen.add(key);
@@ -152,28 +114,43 @@ function mayHandOver(giver: LinkedTarget, taker: LinkedTarget, before: Stacks): 
   return [...countGains(giver)].some(([value, count]) => count < 0 && (taken.get(value) ?? 0) > 0);
 }
 
+/** Says whether the commands of a project put one stack before another. */
+type CommandOrder = (
+  files: GroupContext['files'],
+  first: ProjectStack,
+  second: ProjectStack,
+) => unknown;
+
 /** Whether the second stack needs the first, or the commands deploy it later. */
 function mustPrecede(
   first: LinkedTarget,
   second: LinkedTarget,
   stacks: Stacks,
   { project, files }: GroupContext,
+  isEarlier: CommandOrder = findEarlierCommand,
 ): boolean {
   if (addDependencies([second], stacks).includes(first)) return true;
   const [a, b] = [first, second].map(({ stackName }) =>
     project.stacks.find(({ name }) => name === stackName),
   );
-  return a !== undefined && b !== undefined && findEarlierCommand(files, a, b) !== undefined;
+  return a !== undefined && b !== undefined && a !== b && Boolean(isEarlier(files, a, b));
 }
 
 /** Deploys one stack after the other, as close to the `preferred` order as the project allows. */
-function deployInOrder(stacks: Stacks, preferred: Stacks, context: GroupContext): Stacks {
+function deployInOrder(
+  stacks: Stacks,
+  preferred: Stacks,
+  context: GroupContext,
+  isEarlier?: CommandOrder,
+): Stacks {
   const seen = new Set<LinkedTarget>();
   const visit = (stack: LinkedTarget): Stacks => {
     if (seen.has(stack)) return [];
     seen.add(stack);
     return [
-      ...preferred.filter((one) => mustPrecede(one, stack, stacks, context)).flatMap(visit),
+      ...preferred
+        .filter((one) => mustPrecede(one, stack, stacks, context, isEarlier))
+        .flatMap(visit),
       stack,
     ];
   };
@@ -212,105 +189,8 @@ function warnOfOrder(
       conflict,
       stacks,
       `If ${name} is deployed before ${givers.join(' or ')}`,
-      `No file states the order. Deploy ${listNames(order).join(', then ')}. To state that, add dependsOn: [${givers.join(', ')}] to ${name} under "stacks" in overcast-cfn.yml.`,
+      `The files leave the order open. Deploy ${listNames(order).join(', then ')}. To state that, add dependsOn: [${givers.join(', ')}] to ${name} under "stacks" in overcast-cfn.yml.`,
     );
   });
   return { ...passing, warnings };
-}
-
-/** Leaves out each stack that may not be deployed, and then all of them. */
-async function tryOmissions(first: GroupRun, context: GroupContext): Promise<GroupRun | undefined> {
-  const [conflicts, count] = [listConflicts(first), listAllConflicts(first).length];
-  if (count === 0 || context.hasFacts) return undefined;
-  const doubted = first.stacks.filter((one) => mayBeUndeployed(one, first, context));
-  const selections = [
-    ...doubted.slice(0, OMISSIONS_MAX).map((one) => [one]),
-    ...(doubted.length > 1 ? [doubted] : []),
-  ];
-  for (const omitted of selections) {
-    const run = await rerun(first, omitted.reduce(omitStack, first.stacks), context);
-    if (isInterrupted(run.outcomes)) return run;
-    if (listConflicts(run).length > 0 || listAllConflicts(run).length >= count) continue;
-    const paths = context.project.stacks.flatMap(({ name, template }) =>
-      listNames(omitted).includes(name) ? template : [],
-    );
-    const condition = `If ${paths.join(' or ')} is deployed as a stack of its own`;
-    const hint =
-      'No command deploys it, so it was left out. If it is deployed, resolve the conflict first.';
-    return {
-      ...run,
-      undeployed: listNames(omitted),
-      warnings: conflicts.map((one) => toWarning(one, first.stacks, condition, hint)),
-      choices: [
-        ...run.choices,
-        ...paths.map(
-          (subject) =>
-            ({
-              kind: 'template',
-              subject,
-              chosen: null,
-              reason: 'no command deploys it, and it conflicts with another stack',
-            }) as const,
-        ),
-      ],
-    };
-  }
-  return undefined;
-}
-
-/** In a project without commands, every template is taken as deployed, unless it is meant to be nested. */
-function mayBeUndeployed(
-  stack: LinkedTarget,
-  run: GroupRun,
-  { project, files, before, stated, isChanged }: GroupContext,
-): boolean {
-  const own = project.stacks.find(({ name }) => name === stack.stackName);
-  const others = run.stacks.filter((one) => one !== stack);
-  const conflicts = listConflicts(run);
-  const isNeeded = others.some(
-    (one) => isListedDependency(one, stack) && (one.isAttached || !stack.isAttached),
-  );
-  const hasOtherError = listOwnFindings(run, stack).some(
-    (one) => listErrors(run).includes(one) && !conflicts.includes(one),
-  );
-  if (!own || isNeeded || hasOtherError || stated.includes(own.template)) return false;
-  if (
-    others.some((one) =>
-      readFootprint(one, () => undefined).nested.some(({ text }) => text === stack.template.text),
-    )
-  )
-    return true;
-  // An export that is in use counts for every template of the project.
-  if (stack.isAttached && !isChanged(stack) && conflicts.every(({ logicalId }) => logicalId))
-    return true;
-  if (before === undefined) return false;
-  const url = new RegExp(
-    `#.*TemplateURL.*[\\s/'"]${escapeRegExp(posix.basename(own.template))}\\b`,
-  );
-  const changed = project.stacks.filter(({ name }) =>
-    listNames(others.filter(isChanged)).includes(name),
-  );
-  return (
-    !isChanged(stack) &&
-    (others.some(({ template }) => url.test(template.text)) ||
-      changed.some((user) => findCommandWithout(files, user, own, changed)))
-  );
-}
-
-function toWarning(
-  { stackName, logicalId, title, where, evidence }: FindingResult,
-  stacks: Stacks,
-  condition: string,
-  hint: string,
-): FindingResult {
-  return {
-    code: 'MAY-BE-REJECTED',
-    severity: 'warning',
-    stackName: findRootName(stackName, stacks) ?? stackName,
-    logicalId,
-    title: `${condition}: ${title}`,
-    where,
-    evidence,
-    hint,
-  };
 }

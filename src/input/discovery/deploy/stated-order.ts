@@ -36,6 +36,26 @@ export function findEarlierCommand(
   return locateCommand(files, command);
 }
 
+/**
+ * Whether one script or pipeline lists `first` before `second`, and none lists them the other way.
+ * Conditions and parallel jobs can leave that order uncertain, but nothing suggests another.
+ */
+export function isListedBefore(
+  files: ProjectFiles,
+  first: ProjectStack,
+  second: ProjectStack,
+): boolean {
+  const all = listCommands(files);
+  const isOneRun = ({ entry: a }: ProjectCommand, { entry: b }: ProjectCommand): boolean =>
+    a === b || (a.file === b.file && /^(workflow|job|declared)$/.test(a.kind));
+  const orders = listOwnCommands(files, first).flatMap((a) =>
+    listOwnCommands(files, second)
+      .filter((b) => isOneRun(a.command, b.command))
+      .map((b) => all.indexOf(a) < all.indexOf(b)),
+  );
+  return orders.length > 0 && orders.every(Boolean);
+}
+
 /** Returns the command of `user`, if commands deploy all of `others`, and none can deploy `provider`. */
 export function findCommandWithout(
   files: ProjectFiles,

@@ -58,6 +58,22 @@ export function omitOtherEnvironments(
   return kept.some(({ isChecked }) => isChecked) ? kept : roots;
 }
 
+/** Whether the project has a template only for other environments. */
+export function isForOtherEnvironments(
+  survey: NamedSurvey,
+  path: string,
+  environment: string,
+): boolean {
+  const sources = listSources(survey, path);
+  if (listSpecificSettings(sources, environment).length > 0) return false;
+  const own = findEnvironmentName(path);
+  return own === undefined
+    ? sources.length > 0 && sources.every((one) => one.environment)
+    : environment !== DEFAULT_ENVIRONMENT &&
+        !namesEnvironment(environment, own) &&
+        !namesEnvironment(path, environment);
+}
+
 /** Returns the project's spelling of a name, or undefined if the name selects nothing. */
 export function resolveEnvironment(
   name: string,

@@ -65,7 +65,10 @@ export function listExtendedStacks(
     ...outputs.links.filter(
       (one) => !one.isGuess && stack.parentParameters.includes(one.parameter),
     ),
-  ].filter(({ provider }) => isStated(stack) || provider.parsed.deployment === undefined);
+  ].filter(
+    ({ provider }) =>
+      !stack.parsed.isElsewhere && (isStated(stack) || provider.parsed.deployment === undefined),
+  );
   return [...linked, ...byName.links.filter(({ relation }) => relation === 'extends')].map(
     ({ provider }) => provider,
   );

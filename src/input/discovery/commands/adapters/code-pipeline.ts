@@ -31,9 +31,9 @@ export function listPipelineStages(file: string, text: string): readonly Entry[]
     listPossible(getAtPath(resource, ['Properties', 'Stages'])),
   );
   const listActions = (stage: JsonObject) =>
-    listPossible(stage['Actions']).filter(
-      (one) => getAtPath(one, ['ActionTypeId', 'Provider']) === 'CloudFormation',
-    );
+    listPossible(stage['Actions'])
+      .filter((one) => getAtPath(one, ['ActionTypeId', 'Provider']) === 'CloudFormation')
+      .toSorted((a, b) => (Number(a['RunOrder']) || 1) - (Number(b['RunOrder']) || 1));
   const actions = stages.flatMap(listActions);
   const toStackName = (action: JsonObject) =>
     toName(getAtPath(action, ['Configuration', 'StackName']));

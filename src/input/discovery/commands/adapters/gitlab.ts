@@ -47,7 +47,8 @@ export function listGitLabJobs(file: string, { run }: Shell): readonly Entry[] {
     });
   const jobs = Object.keys(body)
     .filter((name) => !NOT_A_JOB.test(name))
-    .map((name) => [name, extend(name)] as const);
+    .map((name) => [name, extend(name)] as const)
+    .toSorted(([, a], [, b]) => rankStage(a, body) - rankStage(b, body));
   return jobs.flatMap(([name, job]) => {
     const matrix = [getAtPath(job, ['parallel', 'matrix'])].flat().flatMap(expandMatrix);
     const cases = listRuleVariables(body['workflow']).flatMap((global) =>
@@ -70,6 +71,13 @@ export function listGitLabJobs(file: string, { run }: Shell): readonly Entry[] {
       return [words.flat().join(' '), read];
     });
   });
+}
+
+function rankStage(
+  { stage = 'test' }: JsonObject,
+  { stages = ['build', 'test', 'deploy'] }: JsonObject,
+): number {
+  return ['.pre', ...[stages].flat(), '.post'].indexOf(stage);
 }
 
 /** A job restores its caches, and the artifacts of the jobs that it names, or else of all others. */

@@ -63,12 +63,26 @@ export function listStackGroups(file: string, reader: ProjectReader): readonly E
         : undefined,
     });
   };
-  return [...new Set(files.map(posix.dirname))].map((group) => [
+  const ordered = sortByDependencies(new Map(files.map((path) => [toId(path), path])), stacks);
+  return [...new Set(ordered.map(posix.dirname))].map((group) => [
     group.slice(root.length + 1),
     (shell) => {
-      for (const path of files) if (posix.dirname(path) === group) readStack(path, shell);
+      for (const path of ordered) if (posix.dirname(path) === group) readStack(path, shell);
     },
   ]);
+}
+
+/** @param paths - The file of each stack */
+function sortByDependencies(paths: ReadonlyMap<string, string>, stacks: Stacks): readonly string[] {
+  const seen = new Set<string>();
+  const visit = (id: string, depth: number): readonly string[] => {
+    const path = paths.get(id);
+    if (path === undefined || seen.has(id) || depth > 100) return [];
+    seen.add(id);
+    const needed = [stacks.get(id)?.['dependencies'] ?? []].flat();
+    return [...needed.flatMap((one) => visit(toText(one).replace(EXTENSION, ''), depth + 1)), path];
+  };
+  return [...paths.keys()].flatMap((id) => visit(id, 0));
 }
 
 /** Jinja is not rendered. An expression is unknown, and so is each value within a statement. */
