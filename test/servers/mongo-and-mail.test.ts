@@ -149,4 +149,6 @@ test('the link in the mail of a sign-up leads to the local application', async (
   const link = (await (await fetch(`${inbox}/api/v1/message/latest`)).json()).Text.trim();
   assert.equal(link, `${url}/verify?token=7`);
   assert.equal(await (await fetch(link)).text(), 'notes.example.com/verify?token=7');
+  await cli.run('stop');
+  assert.ok((await deploy()).includes(`Mail  ${inbox}`), 'the inbox keeps its URL beside a site');
 });
