@@ -1,7 +1,7 @@
 // Times `deploy` and Docker Compose with the same polling client.
 import { fileURLToPath } from 'node:url';
 import { COMPOSE_PORT, createServer, createShop, type DockerProject } from './docker-projects.ts';
-import { measureCommand, measureInTurns, type Sample, toCli } from './harness.ts';
+import { type Cases, measureCommand, measureInTurns, type Sample, toCli } from './harness.ts';
 import { write } from './projects.ts';
 
 const COMPOSE = ['docker-compose', '--project-name', 'bench'];
@@ -19,6 +19,48 @@ export async function measureStarts(runs = 3): Promise<void> {
 
 export async function measureShop(runs = 3): Promise<void> {
   if (await buildImages()) compareWithCompose('templates/shop', runs, createShop());
+}
+
+/**
+ * Measures whole commands, with their watch.
+ *
+ * @param other - The `bin/overcast-cfn.js` of another release
+ */
+export async function measureDailyWork(runs = 3, other?: string): Promise<void> {
+  if (!(await buildImages())) return;
+  const own = createDailyCases(toCli);
+  const earlier = other
+    ? createDailyCases((args) => [process.execPath, other, ...args.split(' ')])
+    : {};
+  const renamed = Object.entries(earlier).map(([step, measure]) => [
+    `${step}, other release`,
+    measure,
+  ]);
+  const compare = measureInTurns('Daily work', runs, { ...own, ...Object.fromEntries(renamed) });
+  for (const step of Object.keys(earlier)) compare(step, `${step}, other release`);
+}
+
+function createDailyCases(toCommand: typeof toCli): Cases {
+  const { cwd, target, stackName, edit } = createServer();
+  const run = (args: string): Sample => ({
+    wallMs: measureCommand(toCommand(args), { cwd }).wallMs,
+  });
+  const deploy = (): Sample => run(`deploy ${target} --runtime docker`);
+  const deployEdit = (): Sample => {
+    edit(crypto.randomUUID());
+    return deploy();
+  };
+  return {
+    first: deployEdit,
+    edit: deployEdit,
+    unchanged: deploy,
+    'after stop'(): Sample {
+      run('stop');
+      const sample = deploy();
+      run(`delete ${stackName}`);
+      return sample;
+    },
+  };
 }
 
 async function buildImages(): Promise<boolean> {

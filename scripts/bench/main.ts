@@ -2,39 +2,47 @@
 
 import assert from 'node:assert/strict';
 import { availableParallelism, cpus } from 'node:os';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { measureCommands, measureHistory, measureSizes } from './commands.ts';
-import { measureShop, measureStarts } from './docker.ts';
+import { measureDailyWork, measureShop, measureStarts } from './docker.ts';
 import { emptyCodeCache } from './harness.ts';
 
-const PARTS: Record<string, (runs?: number) => void | Promise<void>> = {
+const PARTS: Record<string, (runs?: number, other?: string) => void | Promise<void>> = {
   commands: measureCommands,
   sizes: measureSizes,
   history: measureHistory,
   docker: measureStarts,
   shop: measureShop,
+  daily: measureDailyWork,
 };
 
-function readOptions(): { names: string[]; runs: number | undefined } {
+function readOptions(): { names: string[]; runs: number | undefined; other: string | undefined } {
   try {
     const { values, positionals } = parseArgs({
-      options: { runs: { type: 'string' } },
+      options: { runs: { type: 'string' }, beside: { type: 'string' } },
       allowPositionals: true,
     });
     for (const name of positionals) assert(Object.hasOwn(PARTS, name), `Unknown part: ${name}`);
     assert(/^[1-9]\d*$/.test(values.runs ?? '1'), 'The runs must be a positive integer');
     const names = positionals.length > 0 ? positionals : Object.keys(PARTS);
-    return { names, runs: values.runs === undefined ? undefined : Number(values.runs) };
+    return {
+      names,
+      runs: values.runs === undefined ? undefined : Number(values.runs),
+      other: values.beside && resolve(values.beside),
+    };
   } catch (error) {
     console.error(error instanceof Error ? error.message : error);
-    console.error(`Usage: npm run bench -- [${Object.keys(PARTS).join(' | ')}] [--runs <count>]`);
+    console.error(
+      `Usage: npm run bench -- [${Object.keys(PARTS).join(' | ')}] [--runs <count>] [--beside <path>]`,
+    );
     process.exit(2);
   }
 }
 
-const { names, runs } = readOptions();
+const { names, runs, other } = readOptions();
 console.log(
   `Node.js ${process.versions.node}, ${availableParallelism()} cores of ${cpus()[0]?.model}`,
 );
 emptyCodeCache();
-for (const name of names) await PARTS[name]?.(runs);
+for (const name of names) await PARTS[name]?.(runs, other);
