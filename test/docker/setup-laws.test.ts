@@ -158,9 +158,11 @@ test('the rows of a database that AWS would not create survive a repeat and its 
   const withVersion = (EngineVersion: string) => ({ ...PLAIN, properties: { EngineVersion } });
   const { cli, config, common, paste, deploy } = openProject(t, withVersion('15.3'));
   writeFileSync(config, URL_SETTING + TASK_SETTING);
+  cli.write('compose.yml', 'services: { data: { image: "postgis/postgis:15-3.5" } }');
   const assertRun = async (...expected: unknown[]) => {
     const { code, page, text } = await deploy();
     assert.deepEqual([code, page.split(' ').sort().join(' ')], expected, text);
+    assert.doesNotMatch(text, /serverImages/, 'a test that passes needs no other image');
   };
   await assertRun(1, 'row');
   await paste(`overcast-cfn run Schema ${common} -- python3 /migrate.py typed`);

@@ -93,10 +93,9 @@ export async function proposeSetup(
     ['stable', 'undetermined'].includes(result.verdict) ||
     logs.some(({ lines }) => lines.some((line) => showsSymptom(line, 'missing-table')));
   if (!isLocal) return undefined;
-  const later = listApplicationObstacles(
-    facts,
-    early.length + idle.filter(({ entries }) => entries).length > 0,
-  );
+  const isHidden = early.length + idle.filter(({ entries }) => entries).length > 0;
+  // An application whose test has passed lacks nothing that it needs.
+  const later = test?.status === 'passed' ? [] : listApplicationObstacles(facts, isHidden);
   const { world: running } = tx.session('docker');
   const edges = listEdgeObstacles(
     running,
