@@ -158,3 +158,20 @@ test('a later failure rolls back a protected database that AWS would not have cr
   }
   assert.equal((await deploy()).stack.services[0].judgment, 'working');
 });
+
+test('a corrected default applies, and a repeat offers to correct it in the file', async (t) => {
+  const { workspace } = createVirtualEngine(() => ({}));
+  const target = join(createTempDir(t), 'web.yml');
+  const deploy = async (version: string) => {
+    const text = toTemplate({})
+      .replace("'16.3'", '!Ref Version')
+      .replace('Parameters: {', `$& Version: { Type: String, Default: '${version}' },`);
+    writeFileSync(target, text);
+    return (await runDeploy(workspace, { target, runtime: 'docker', invent: true })).result;
+  };
+  for (const _attempt of [1, 2]) {
+    const [{ fix }] = (await deploy('16.3')).diagnosis;
+    assert.match(fix.diff, /^\+.*Default: '?16\.\d\d/m);
+  }
+  assert.equal((await deploy('16')).verdict, 'stable');
+});

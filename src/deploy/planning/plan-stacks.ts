@@ -23,7 +23,11 @@ import { parseAwsEndpoint } from '../targets/aws-endpoint.ts';
 import { resolveScenarioImages } from '../targets/scenario-images.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { applyBaseOrigins } from '../workspace/base-parameters.ts';
-import { applyPreviousPlaceholders, applyPreviousValues } from '../workspace/stored-parameters.ts';
+import {
+  applyPreviousPlaceholders,
+  applyPreviousValues,
+  omitPreviousDefaults,
+} from '../workspace/stored-parameters.ts';
 import type { Session, Transaction } from '../workspace/transaction.ts';
 import { checkRequest, listOutputNames } from './check-request.ts';
 import { planRootStack } from './nested-imports.ts';
@@ -192,7 +196,12 @@ export function resolveTarget(context: DeployContext, target: StackTarget): Stac
     { ...target, files, parameters: replaceFormerOutputs(world, target) },
     context.tx.worlds,
   );
-  const retained = applyPreviousValues(linked, existing, scenario);
+  const isProvisional = existing && world.settings[existing.stackId]?.provisional;
+  const retained = applyPreviousValues(
+    isProvisional ? omitPreviousDefaults(linked, existing) : linked,
+    existing,
+    scenario,
+  );
   // The placeholders of a base are not values that the user deployed.
   const resolved =
     context.request.invent || target.invents || world.base

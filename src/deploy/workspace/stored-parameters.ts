@@ -62,6 +62,14 @@ export function applyPreviousValues(
   };
 }
 
+/** A stack that AWS has not created takes each default from the current template. */
+export function omitPreviousDefaults(target: StackTarget, { model }: Stack): StackTarget {
+  const previousParameters = (target.previousParameters ?? Object.keys(model.parameters)).filter(
+    (name) => model.origins?.inputs[`parameter ${name}`]?.kind !== 'default',
+  );
+  return { ...target, previousParameters };
+}
+
 /**
  * For a command without `--invent`: keeps the placeholders of the required parameters that still have
  * no value. They remain placeholders, and nothing else is generated.
