@@ -16,6 +16,11 @@ const resources = `  Settings: { Type: AWS::S3::Bucket, Properties: { BucketName
 const container = `Environment: [{ Name: STATED, Value: template }, { Name: REDIS_HOST, Value: cache.invalid }], EnvironmentFiles: [
         { Type: s3, Value: !Sub '\${Settings.Arn}/web/prod.env' }, { Type: s3, Value: 'arn:aws:s3:::assets/${ASSET}.env' }]`;
 
+const readState = (folder: string) =>
+  readdirSync(join(folder, '.overcast-cfn'), { recursive: true, withFileTypes: true })
+    .filter((one) => one.isFile())
+    .map((one) => readFileSync(join(one.parentPath, one.name), 'utf8'));
+
 test('a container gets the files that its stack uploads, without what could reach a live system', async (t) => {
   const cli = createDockerCli(t);
   mkdirSync(join(cli.folder, `asset.${UPLOAD}`));
@@ -59,12 +64,7 @@ test('a container gets the files that its stack uploads, without what could reac
   );
   assert.equal(crashed.code, 5);
   assert.match(crashed.result.setup.block, /REDIS_PASSWORD/);
-  const saved = readdirSync(join(cli.folder, '.overcast-cfn'), {
-    recursive: true,
-    withFileTypes: true,
-  })
-    .filter((one) => one.isFile())
-    .map((one) => readFileSync(join(one.parentPath, one.name), 'utf8'));
+  const saved = readState(cli.folder);
   assert.doesNotMatch(
     JSON.stringify([result, crashed, saved]),
     new RegExp(`${TOKEN}|live\\.invalid`),
@@ -86,4 +86,21 @@ test('a test reaches a service that has no load balancer, once it listens with t
   );
   assert.deepEqual([code, result.test.status], [0, 'passed'], JSON.stringify(result.test));
   assert.doesNotMatch(JSON.stringify(result), /not fully applied/);
+});
+
+test('a value that a container prints is not saved after its file has changed', async (t) => {
+  const cli = createDockerCli(t);
+  const printing = await image(t, `echo "using $LICENSE"; echo "LOGIN=$LOGIN"; ${KEEP_RUNNING}`);
+  const results = [];
+  for (const digit of ['1', '2']) {
+    const name = `${digit.repeat(64)}.env`;
+    cli.write(`asset.${name}`, `LICENSE=${TOKEN}-${digit}\nLOGIN=swordfish`);
+    const container = `EnvironmentFiles: [{ Type: s3, Value: 'arn:aws:s3:::assets/${name}' }]`;
+    cli.write('web.yml', buildTemplate(printing, { container }));
+    results.push(await cli.json('deploy web.yml --runtime docker --no-predict'));
+    cli.write(`asset.${name}`, '');
+  }
+  const text = JSON.stringify([results, readState(cli.folder)]);
+  assert.match(text, /using \*+/);
+  assert.doesNotMatch(text, new RegExp(`${TOKEN}|swordfish`));
 });

@@ -9,6 +9,8 @@ export interface SecretResolver {
   /** Replaces all placeholders in a string, or names one that cannot be resolved. */
   reveal(owner: WorkloadOwner | null, text: string): string | UnresolvedSecret;
   secret(owner: WorkloadOwner | null, valueFrom: string): string | UnresolvedSecret;
+  /** Masks the value that a running container got from an environment file. */
+  conceal?(valueFrom: string, value: string): void;
   /** The names and ARNs that `--secrets-file` has. */
   readonly givenKeys?: readonly string[];
   /** Lists the secrets and SSM parameters for which a container gets a made-up value. */

@@ -54,6 +54,7 @@ export async function syncContainers(
     if (status !== 'running') continue;
     const name = toContainerName(context.home, tracked.task.spec.task, container);
     const inspected = await inspectContainer(context.daemon, name);
+    concealVariables(context, tracked.task, container, inspected?.variables ?? []);
     if (inspected?.isRunning === true) {
       if (inspected.health !== undefined) emitHealth(context, tracked, container, inspected.health);
       continue;
@@ -62,4 +63,18 @@ export async function syncContainers(
     tracker.track(tracked, emitExit(context, tracked, container));
   }
   if (!hasExited) tracker.track(tracked, checkPauseContainer(context, tracked));
+}
+
+/** A container of an earlier command can print a value that its source no longer has. */
+function concealVariables(
+  { values }: DockerContext,
+  { spec }: TrackedTask['task'],
+  container: string,
+  variables: readonly string[],
+): void {
+  const { secrets = [] } = spec.containers.find(({ name }) => name === container) ?? {};
+  for (const { name, valueFrom } of secrets) {
+    const value = variables.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
+    if (value) values.conceal?.(valueFrom, value);
+  }
 }

@@ -3,7 +3,7 @@
 
 import { indexEndpoints, listPossibleHosts } from '../../../aws/ecs/index.ts';
 import type { ContainerDefinition, WorkloadSpec } from '../../../aws/task-runtime/index.ts';
-import { type EnvironmentKey, filterObjects } from '../../../base/common/index.ts';
+import { type EnvironmentKey, filterObjects, isDistinctive } from '../../../base/common/index.ts';
 import {
   existsSync,
   join,
@@ -130,15 +130,21 @@ export function readFileVariable(
     namesOutsideHost(worlds, name, value)
   )
     return undefined;
+  concealFileVariable(worlds, name, value);
+  return value;
+}
+
+/** A value that is a common word is masked only after its name. */
+export function concealFileVariable(worlds: readonly World[], name: string, value: string): void {
   // The name of a stack or a resource is no secret, and the result must be able to show it.
   const isShown = listAllStacks(worlds).some(({ stackName, resources }) =>
     [stackName, ...Object.values(resources).map(({ physicalId }) => physicalId)].some((one) =>
       one?.includes(value),
     ),
   );
-  if (!isShown)
-    for (const form of [value, value.replace(/^["']|["']$/g, '')]) notePassword(worlds, form);
-  return value;
+  const forms = [value, value.replace(/^["']|["']$/g, '')];
+  if (!isDistinctive(value)) forms.push(`${name}=${value}`, `${name}: ${value}`);
+  for (const form of isShown ? [] : forms) notePassword(worlds, form);
 }
 
 export function namesOutsideHost(worlds: readonly World[], name: string, value: string): boolean {

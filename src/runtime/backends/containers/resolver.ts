@@ -22,7 +22,7 @@ import type { SecretResolver, UnresolvedSecret } from '../../containers/index.ts
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 import type { revealReferences } from './database-references.ts';
-import { parseFileReference, readFileVariable } from './environment-files.ts';
+import { concealFileVariable, parseFileReference, readFileVariable } from './environment-files.ts';
 import { notePassword } from './saved-output.ts';
 import { parseValueFrom, type SecretReference, toSecretReference } from './secret-reference.ts';
 
@@ -70,6 +70,10 @@ export function createResolver(
         onPassword: (password) => notePassword(worlds, password),
       });
       return unknown[0] === undefined ? revealed : { unknown: unknown[0] };
+    },
+    conceal(valueFrom, value) {
+      const variable = parseFileReference(valueFrom);
+      if (variable) concealFileVariable(worlds, variable.name, value);
     },
     secret(service, valueFrom) {
       const variable = parseFileReference(valueFrom);

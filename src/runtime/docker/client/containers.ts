@@ -25,6 +25,8 @@ export interface InspectedContainer {
   readonly id: string;
   readonly image: string; // image ID
   readonly labels: Labels;
+  /** Each has the form `NAME=value`. */
+  readonly variables: readonly string[];
   /** IP addresses by network name. */
   readonly addresses: { readonly [network: string]: string };
   readonly isRunning: boolean;
@@ -87,6 +89,7 @@ export async function inspectContainer(
       id: Id,
       image: Image,
       labels: Config.Labels,
+      variables: Config.Env ?? [],
       addresses: Object.fromEntries(networks.map(([key, { IPAddress }]) => [key, IPAddress])),
       isRunning: State.Running,
       ...(State.Paused && { isPaused: true }),
