@@ -128,6 +128,22 @@ describe('the first run', { concurrency: 3 }, () => {
     );
   });
 
+  test('a proposed preStart runs in the directory of its files', async (t) => {
+    const { cli, writeDockerfile, deploy } = await openProject(t);
+    const line = `echo 'ERROR: relation "orders" does not exist'; exit 1`;
+    const command = `CMD ${JSON.stringify(['sh', '-c', line])}`;
+    cli.write('web.yml', buildTemplate(toImage('shop')));
+    cli.write('apps/api/alembic.ini', '');
+    for (const [copy, expected] of [
+      ['COPY apps/api ./apps/api', /command: "?cd apps\/api && alembic upgrade head/],
+      ['COPY apps/api .', /command: "?alembic upgrade head/],
+    ] as const) {
+      writeDockerfile('Dockerfile', 'WORKDIR /app', copy, command);
+      const { block, story } = await deploy('--dockerfile app=Dockerfile');
+      assert.match(block, expected, story);
+    }
+  });
+
   test('an empty build argument gets a step, and only an error about it is excused', async (t) => {
     const { cli, writeDockerfile, deploy } = await openProject(t);
     const write = (error: string) => {

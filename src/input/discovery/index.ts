@@ -120,7 +120,7 @@ export async function loadBuildComparison() {
 }
 export { findCommandWithout, findEarlierCommand, isListedBefore } from './deploy/stated-order.ts';
 export { findUpdatingScript, isComputedByDeployment } from './deploy-commands.ts';
-export { isCopied, listCopies } from './images/context-sources.ts';
+export { isCopied, listCopies, locateInImage } from './images/context-sources.ts';
 export { copiesFromAbove } from './images/dockerfiles.ts';
 export { type FoundImages, findTaggedBuild } from './images.ts';
 export { importsExistingResources } from './imports-existing.ts';

@@ -27,7 +27,7 @@ export interface LoadedProject {
   readonly files: ProjectFiles;
   /** Whether the configuration lists the images, so that no others are searched for. */
   readonly listsImages: boolean;
-  /** Whether the configuration has only what containers get, which applies without an option. */
+  /** Whether the configuration has only images and what containers get, which applies without an option. */
   readonly isOnlyLocal?: boolean;
 }
 
@@ -127,7 +127,8 @@ function configureProject(
     : checkEnvironment(staged, config?.settings ?? {}, environment, files);
   const listsImages = config?.settings.images !== undefined;
   const isOnlyLocal = Object.entries(config?.settings ?? {}).every(
-    ([key, value]) => LOCAL_KEY.test(key) || JSON.stringify(value ?? {}) === '{}',
+    ([key, value]) =>
+      LOCAL_KEY.test(key) || key === 'images' || JSON.stringify(value ?? {}) === '{}',
   );
   return addGivenValues({ project, files, listsImages, isOnlyLocal }, request);
 }

@@ -99,9 +99,13 @@ function findOpenAddress(
   const names = (open.length > 0 ? open : replaced).map(({ name }) => name).join(', ');
   const lack = `Container ${definition.name} has no local value for ${names}`;
   const isForeseen = container.service === undefined && output.length === 0;
+  const needsName =
+    kind === 'database' &&
+    database?.hasName === false &&
+    replaced.some(({ part }) => part === 'url' || part === 'jdbc');
   if (database)
     return {
-      text: `${lack}. It can use ${describeDatabase(database)}`,
+      text: `${lack}. It can use ${describeDatabase(database)}${needsName ? '. The template creates no schema there, so create yours in a preStart, and add its name to the URL' : ''}`,
       isGuess: true,
       isForeseen,
       entries,

@@ -6,6 +6,7 @@ import type { ProjectBuild, StackTarget } from '../../../deploy/targets/targets.
 import {
   isCopied,
   listCopies,
+  locateInImage,
   type MigrationHint,
   readSmallFile,
 } from '../../../input/discovery/index.ts';
@@ -19,9 +20,17 @@ import type { SetupContainer } from './containers.ts';
 
 type Build = Pick<ProjectBuild, 'directory' | 'dockerFile' | 'target'>;
 
-/** Returns what a migration needs and the image lacks. Undefined if nothing is known to be missing. */
-export type ImageInspector = (container: SetupContainer, hint: MigrationHint) => string | undefined;
+interface MigrationNeeds {
+  /** What the image is known to lack. */
+  readonly absent?: string;
+  /** Where the command must run, if that is not the working directory. */
+  readonly directory?: string;
+}
 
+export type ImageInspector = (container: SetupContainer, hint: MigrationHint) => MigrationNeeds;
+
+/** The path of a tool's file from the directory in which the tool runs. */
+const TOOL_FILE = /(prisma\/migrations\/[^/]+\/[^/]+|bin\/rails|[^/]+)$/;
 const PYTHON_MANIFESTS = ['requirements.txt', 'pyproject.toml', 'Pipfile'];
 const PRODUCTION_INSTALL = /--omit[= ]dev|--only[= ]prod|--production\b|--prod\b/;
 
@@ -31,7 +40,7 @@ export async function createImageInspector(
   const parse = await loadInstructionParser();
   return (container, { file, tool, container: named }) => {
     const build = named === undefined ? findBuild(targets, container) : undefined;
-    if (build === undefined) return undefined;
+    if (build === undefined) return {};
     const { directory, dockerFile, target } = build;
     const dockerfile = resolve(directory, dockerFile);
     const text = readSmallFile(dockerfile) ?? '';
@@ -41,13 +50,19 @@ export async function createImageInspector(
       .map((_, start, all) => all.slice(start).join('/'))
       .find((one) => existsSync(join(directory, one)));
     const isExcluded = parseDockerignore(readDockerignore(dockerfile, directory, readSmallFile));
+    const instructions = parse(text);
     const isInImage =
       path !== undefined &&
       !isExcluded(path, true) &&
-      listCopies(parse(text), target).some((copy) => isCopied(copy, path));
-    if (!isInImage) return file;
+      listCopies(instructions, target).some((copy) => isCopied(copy, path));
+    if (!isInImage) return { absent: file };
     const folders = [directory, join(directory, posix.dirname(path))];
-    return tool !== undefined && lacksTool(tool, text, folders) ? tool : undefined;
+    if (tool !== undefined && lacksTool(tool, text, folders)) return { absent: tool };
+    const place = locateInImage(instructions, target, path);
+    if (place === undefined) return {};
+    const start = container.definition.workingDirectory ?? place.workingDirectory;
+    const way = posix.relative(start, place.path.replace(TOOL_FILE, ''));
+    return way === '' ? {} : { directory: way };
   };
 }
 

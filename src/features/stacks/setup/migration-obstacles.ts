@@ -1,7 +1,7 @@
 // Proposes the migration that a pipeline or a person runs on AWS.
 
 import type { LogicalId } from '../../../base/common/index.ts';
-import { maskOutput, quoteError } from '../../../base/common/index.ts';
+import { maskOutput, quoteError, quoteShellWord } from '../../../base/common/index.ts';
 import { showsSymptom } from '../../../base/messages/index.ts';
 import { mayRunTask } from '../../../deploy/handlers/stated-runs.ts';
 import { isMigration } from '../../../input/discovery/index.ts';
@@ -36,19 +36,23 @@ export function findMigrationObstacle(facts: SetupFacts, isHidden: boolean): Obs
   if (container === undefined || (!isShown && (!isHidden || migratesItself(facts))))
     return undefined;
   const [override] = hints.migrations.filter((one) => one.container !== undefined);
-  const absent = hints.migrations.map((one) => facts.inspectImage?.(container, one));
-  const hint = hints.migrations.find((_, index) => absent[index] === undefined);
+  const inspected = hints.migrations.map((one) => ({
+    ...one,
+    ...facts.inspectImage?.(container, one),
+  }));
+  const hint = inspected.find((one) => one.absent === undefined);
+  const absent = inspected[0]?.absent;
   const proposal: Proposal | undefined =
-    proposeTask(facts, container, isShown && absent.length === 0, override) ??
-    (hint && { source: hint.file, command: hint.command });
+    proposeTask(facts, container, isShown && inspected.length === 0, override) ??
+    (hint && { source: hint.file, command: prefixDirectory(hint.command, hint.directory) });
   if (proposal === undefined && !isShown) return undefined;
   const path = ['containers', toServiceKey(container, containers), 'preStart'];
   const lack = isShown
     ? `Container ${container.definition.name} needs a table, and its local database is empty`
     : 'The local database is empty';
-  if (proposal === undefined && absent[0] !== undefined)
+  if (proposal === undefined && absent !== undefined)
     return {
-      text: `${lack}. Its image lacks ${absent[0]}, so no preStart can run the migration. Run it on this machine at the start of --test, which gets OVERCAST_CFN_DATABASE_URL`,
+      text: `${lack}. Its image lacks ${absent}, so no preStart can run the migration. Run it on this machine at the start of --test, which gets OVERCAST_CFN_DATABASE_URL`,
     };
   if (proposal === undefined) {
     const text = `${lack}. Fill in the migration as its preStart command. For a tool that is not in the image, --test gets OVERCAST_CFN_DATABASE_URL`;
@@ -71,6 +75,15 @@ export function findMigrationObstacle(facts: SetupFacts, isHidden: boolean): Obs
   ];
   const text = `${lack}. preStart can run the migration of ${source}`;
   return { text, isGuess: true, isForeseen: !isShown, entries };
+}
+
+function prefixDirectory(
+  command: string | readonly string[],
+  directory: string | undefined,
+): string | readonly string[] {
+  return directory === undefined || typeof command !== 'string'
+    ? command
+    : `cd ${quoteShellWord(directory)} && ${command}`;
 }
 
 /** A failed `preStart` hides the application, so nothing else is proposed. */

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { type DockerfileInstruction, WILDCARDS_MAX } from '../../images/index.ts';
 
 const COPY = /^(?:COPY|ADD)(?: --(?:chown|chmod|link)\S*)* (?!--)(.*)/;
+const INSTRUCTION = /^(\w+)((?: --\S+)*) ?(.*)/;
 
 /** Lists the literal sources of a stage and of those that it needs. BuildKit skips the other stages. */
 export function listContextSources(
@@ -47,6 +48,7 @@ export interface ContextCopy {
   readonly pattern: RegExp | undefined;
   /** The absolute path in the stage, if it is known. */
   readonly destination?: string | undefined;
+  readonly stage?: string | undefined;
 }
 
 /** Lists all that a build can read. Unlike `listContextSources`, it omits nothing that is in doubt. */
@@ -65,12 +67,8 @@ export function listCopies(
     return { source, pattern: source.includes('$') ? undefined : pattern, destination };
   };
   return instructions.flatMap(({ text, stage }) => {
-    const [, keyword, flags = '', rest = ''] = /^(\w+)((?: --\S+)*) ?(.*)/.exec(text) ?? [];
-    const directory = directories.get(stage) ?? '/';
-    if (keyword === 'FROM')
-      directories.set(stage, directories.get(rest.split(' ')[0]?.toLowerCase() ?? '') ?? '/');
-    if (keyword === 'WORKDIR')
-      directories.set(stage, posix.resolve(directory, rest.replaceAll('"', '')));
+    const [, keyword, flags = '', rest = ''] = INSTRUCTION.exec(text) ?? [];
+    const directory = followDirectory(directories, { text, stage });
     if (!needsAll && !needed.has(stage)) return [];
     if (/^(FROM .*onbuild|ONBUILD (COPY|ADD) )/i.test(text)) return toCopy('.');
     if (keyword === 'RUN')
@@ -86,8 +84,41 @@ export function listCopies(
     const destination = posix.resolve(directory, last) + (/(^|\/)\.?$/.test(last) ? '/' : '');
     return words
       .filter((word) => !/^(<<|\w+:\/\/|git@)/.test(word))
-      .map((word) => toCopy(word, destination));
+      .map((word) => ({ ...toCopy(word, destination), stage }));
   });
+}
+
+/** Returns the working directory of a stage after an instruction, and records it. */
+function followDirectory(
+  directories: Map<string, string>,
+  { text, stage }: Pick<DockerfileInstruction, 'text' | 'stage'>,
+): string {
+  const [, keyword, , rest = ''] = INSTRUCTION.exec(text) ?? [];
+  if (keyword === 'FROM')
+    directories.set(stage, directories.get(rest.split(' ')[0]?.toLowerCase() ?? '') ?? '/');
+  const directory = directories.get(stage) ?? '/';
+  if (keyword !== 'WORKDIR') return directory;
+  const entered = posix.resolve(directory, rest.replaceAll('"', ''));
+  directories.set(stage, entered);
+  return entered;
+}
+
+/** Returns where the last stage copies a file of the context, and where its command starts. */
+export function locateInImage(
+  instructions: readonly DockerfileInstruction[],
+  target: string | undefined,
+  path: string,
+): { readonly path: string; readonly workingDirectory: string } | undefined {
+  const last = target?.toLowerCase() ?? instructions.at(-1)?.stage ?? '';
+  const found = listCopies(instructions, target)
+    .flatMap((copy) => (copy.stage === last && findImagePath(copy, path)) || [])
+    .at(-1);
+  const directories = new Map<string, string>();
+  for (const instruction of instructions) followDirectory(directories, instruction);
+  const workingDirectory = directories.get(last) ?? '/';
+  return found === undefined || `${found}${workingDirectory}`.includes('$')
+    ? undefined
+    : { path: found, workingDirectory };
 }
 
 export function isCopied({ pattern }: ContextCopy, path: string): boolean {
