@@ -51,6 +51,7 @@ export const SYMPTOMS = {
     /Invalid keyId|\b(Key|Alias) '?(arn:\S+|alias\/\S+|[\da-f-]{36}'?) (does not exist|is not found)|specified log group does not exist|User pool (client )?\S+ does not exist/i,
   'missing-file':
     /no such file or directory|FileNotFound(Error|Exception)|NoSuchFileException|\bENOENT\b|Could not find a production build/i,
+  'denied-file': /EACCES: permission denied, \w+ '|\[Errno 13\] Permission denied: '/,
 } as const satisfies Record<string, RegExp>;
 
 export type Symptom = keyof typeof SYMPTOMS;

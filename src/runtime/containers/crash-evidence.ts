@@ -45,7 +45,7 @@ const MATCHED_LENGTH = 500;
  * Whether a dependency can be why a container failed. A fault of the program rules out all but the
  * volume that holds the program. A remote service must also show in the output of a container that
  * exited, whereas a running one can wait for it silently. A missing setting can cause any other error,
- * except that a placeholder leaves no variable unset, and removes no file that it does not name.
+ * except that a placeholder leaves no variable unset, and affects no file that it does not name.
  */
 export function explainsOutput(
   dependency: UnavailableDependency,
@@ -61,7 +61,8 @@ export function explainsOutput(
   const complaint = isRemote || placeholder ? readComplaint(lines, hasExited) : [];
   if (lacksVariable(complaint, definition)) return false;
   if (isQuoted(dependency, lines)) return true;
-  if (hasExited && complaint.some((line) => showsSymptom(line, 'missing-file'))) return false;
+  if (hasExited && complaint.some((line) => showsSymptom(line, 'missing-file', 'denied-file')))
+    return false;
   if (showsProgramFault(lines, hasExited))
     return path !== undefined && usesPath(path, lines, definition);
   // Without any output, nothing is ruled out. The program may log to a file.

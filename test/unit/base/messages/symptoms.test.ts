@@ -94,6 +94,10 @@ const LINES: Record<keyof typeof SYMPTOMS, readonly string[]> = {
     "Error: ENOENT: no such file or directory, open '/app/config.json'",
     'java.nio.file.NoSuchFileException: /keys/private.pem',
   ],
+  'denied-file': [
+    "Error: EACCES: permission denied, mkdir 'logs'",
+    "PermissionError: [Errno 13] Permission denied: '/app/cache'",
+  ],
 };
 
 const ALL = Object.keys(SYMPTOMS) as (keyof typeof SYMPTOMS)[];
@@ -199,6 +203,16 @@ test('no word excuses a programming error, but an earlier failed request does', 
     const failed = `Could not load the posts: getaddrinfo ENOTFOUND ${HOST.name}`;
     assert.equal(explainsOutput(HOST, [failed, ...output], undefined, true), true);
   });
+});
+
+test('a placeholder excuses a denied file only if the path has its value', () => {
+  const placeholder = { kind: 'parameter', value: 'invented-name' } as const;
+  const dependency = { name: 'the parameter Name', reason: '', hint: '', placeholder };
+  for (const line of LINES['denied-file']) {
+    assert.equal(explainsOutput(dependency, [line], undefined, true), false, line);
+    const named = line.replace(/'$/, `/${placeholder.value}'`);
+    assert.equal(explainsOutput(dependency, [named], undefined, true), true, named);
+  }
 });
 
 test('a heading is quoted with the setting below it', () => {
