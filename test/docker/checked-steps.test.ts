@@ -133,6 +133,7 @@ describe('the first run', { concurrency: 3 }, () => {
     const line = `echo 'ERROR: relation "orders" does not exist'; exit 1`;
     const command = `CMD ${JSON.stringify(['sh', '-c', line])}`;
     cli.write('web.yml', buildTemplate(toImage('shop')));
+    mkdirSync(join(cli.folder, 'apps/api'), { recursive: true });
     cli.write('apps/api/alembic.ini', '');
     for (const [copy, expected] of [
       ['COPY apps/api ./apps/api', /command: "?cd apps\/api && alembic upgrade head/],
@@ -191,5 +192,19 @@ describe('the first run', { concurrency: 3 }, () => {
     cli.write('web.yml', buildTemplate(name, { container, resources }));
     const { block, story } = await deploy();
     assert.match(block, /servers: \[postgres\].*DATABASE_URL/s, story);
+  });
+
+  test('a filler gets no step if the previous version works with it', async (t) => {
+    const { cli, writeDockerfile, deploy } = await openProject(t);
+    const container = 'Secrets: [{ Name: API_KEY, ValueFrom: !Ref Key }]';
+    const resources =
+      '  Key: { Type: AWS::SecretsManager::Secret, Properties: { SecretString: REPLACE_ME } }';
+    cli.write('web.yml', buildTemplate(toImage('shop'), { container, resources }));
+    writeDockerfile('Dockerfile', 'ENV OWN=1');
+    assert.equal((await deploy('--dockerfile app=Dockerfile')).code, 0);
+    const crash = ['sh', '-c', "echo 'RuntimeError: broken edit'; exit 1"];
+    writeDockerfile('Dockerfile', `CMD ${JSON.stringify(crash)}`);
+    const { code, block, story } = await deploy('--dockerfile app=Dockerfile');
+    assert.deepEqual([code, block], [1, ''], story);
   });
 });

@@ -134,7 +134,7 @@ export {
 } from './proof.ts';
 export { addRisks, isUpdateCost } from './risks.ts';
 export type { Schedule } from './schedule.ts';
-export { addServiceStates, type ServiceState } from './services.ts';
+export { addServiceStates, hasReturned, type ServiceState } from './services.ts';
 export { addTestResult, describeWithheldOutputs, hasFailedTest, skipTest } from './smoke-test.ts';
 export {
   changesNothing,

@@ -172,3 +172,13 @@ function toTaskResult(task: ServiceView['tasks'][number]): TaskResult {
     ),
   };
 }
+
+/** Whether an edit of the service has failed, and its previous version works. */
+export function hasReturned(
+  { judgment, workingCount = 0 }: WatchResult,
+  { verdict, duration, forcedDeployments, parent }: StackResult,
+): boolean {
+  // Only a root stack lists the forced deployments.
+  const isForced = parent === null ? forcedDeployments !== undefined : duration === null;
+  return isForced && verdict === 'failed' && judgment === 'failing' && workingCount > 0;
+}

@@ -29,6 +29,8 @@ const PRIVATE_NAME = /(^|[.-])(internal|local|corp|lan|private|intranet|vpc|cons
 const LOCAL_HOST = /(^|\.)localhost$|^(127|0)\.|^(\d+|true|false|none|null)$|\.dkr\.ecr\./;
 /** URLs whose authority is not a host. */
 const HOSTLESS_SCHEME = /^(s3[an]?|gs|file|unix|sqlite|ssm|secretsmanager|sqs|sns|dynamodb)$/;
+/** What stands in place of a host if a whole URL is put into another. No service has such a name. */
+const SCHEME = /^https?$/;
 /** Variables that hold the container's own address, or the name of a program. */
 const OWN_ADDRESS =
   /^(HOST(NAME)?|ADDR(ESS)?)$|BIND|LISTEN|ALLOWED|VIRTUAL|PUBLIC|(WEB|APP)_?SERVER$/i;
@@ -121,7 +123,7 @@ export function listUnknownHosts(
   service: ServiceState,
 ): readonly UnknownHost[] {
   return listConfiguredHosts(context, index, definition, service).flatMap(({ type, ...found }) =>
-    type === 'unknown' && isWrittenHost(definition, found) ? found : [],
+    type === 'unknown' && !SCHEME.test(found.host) && isWrittenHost(definition, found) ? found : [],
   );
 }
 

@@ -15,7 +15,12 @@ import type { DockerProject } from '../../../deploy/targets/open-app.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
 import { isSelectorName, splitWords } from '../../../input/discovery/index.ts';
-import type { ResultDocument, SetupStep, TestResult } from '../../../output/result/index.ts';
+import {
+  hasReturned,
+  type ResultDocument,
+  type SetupStep,
+  type TestResult,
+} from '../../../output/result/index.ts';
 import { formatEntries } from '../../../runtime/containers/index.ts';
 import { getStackSettings, type World } from '../../../runtime/world/index.ts';
 import { listArgumentObstacles } from './argument-obstacles.ts';
@@ -85,10 +90,15 @@ export async function proposeSetup(
     ...listIdleServices(context, facts, unavailable),
     ...listPipelineValues(targets, project),
   ];
+  // A filler explains no crash if the previous version works with it.
+  const hasWorked = result.stacks.some((stack) =>
+    stack.services.some((one) => hasReturned(one, stack)),
+  );
   // A fault that AWS would have too needs a correction, and no setting.
   const isLocal =
     preStart !== undefined ||
-    containers.some((one) => one.hasFiller && selectOutput(facts, one).length > 0) ||
+    (!hasWorked &&
+      containers.some((one) => one.hasFiller && selectOutput(facts, one).length > 0)) ||
     early.some(({ isForeseen }) => !isForeseen) ||
     ['stable', 'undetermined'].includes(result.verdict) ||
     logs.some(({ lines }) => lines.some((line) => showsSymptom(line, 'missing-table')));

@@ -1,7 +1,12 @@
 // The table of what runs on this machine, and its addresses.
 
 import { extractName } from '../../../base/common/index.ts';
-import type { ResultDocument, ServiceResult, StackResult } from '../../result/index.ts';
+import {
+  hasReturned,
+  type ResultDocument,
+  type ServiceResult,
+  type StackResult,
+} from '../../result/index.ts';
 import { renderListeners, renderOutputs, renderUrls } from '../address-text.ts';
 import { getResourceName, listConstructNames } from '../constructs.ts';
 import { describeLocalAddress, renderInbox } from '../database-text.ts';
@@ -87,16 +92,6 @@ function describeTasks(service: ServiceResult, stack: StackResult): string {
   return judgment === 'failing' || judgment === 'undetermined'
     ? `${workingCount} of ${desiredCount} working`
     : `${runningCount} of ${desiredCount} running`;
-}
-
-/** Whether an edit of the service has failed, and its previous version works. */
-export function hasReturned(
-  { judgment, workingCount = 0 }: WatchResult,
-  { verdict, duration, forcedDeployments, parent }: StackResult,
-): boolean {
-  // Only a root stack lists the forced deployments.
-  const isForced = parent === null ? forcedDeployments !== undefined : duration === null;
-  return isForced && verdict === 'failed' && judgment === 'failing' && workingCount > 0;
 }
 
 /** Each stack that uses a database lists it. */

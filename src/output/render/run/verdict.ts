@@ -1,7 +1,12 @@
 // The last lines of a deployment in containers, for all its stacks.
 
 import { SECOND_MS } from '../../../base/common/index.ts';
-import { getCombinedVerdict, type ResultDocument, type StackResult } from '../../result/index.ts';
+import {
+  getCombinedVerdict,
+  hasReturned,
+  type ResultDocument,
+  type StackResult,
+} from '../../result/index.ts';
 import { summarizeFirstCreation } from '../first-creation.ts';
 import { describeOutcomeOnAws } from '../prediction-text.ts';
 import type { RenderContext } from '../render-context.ts';
@@ -21,7 +26,6 @@ import {
   summarizeConditions,
   summarizeStack,
 } from '../verdict-text.ts';
-import { hasReturned } from './running.ts';
 
 export function renderRunVerdict(
   result: ResultDocument,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { listUnknownHosts } from '../../../../../src/aws/ecs/connections/configured-hosts.ts';
 import {
   findTaskConnections,
   indexEndpoints,
@@ -68,6 +69,19 @@ for (const { what, client, delayMs = 0, names = [], problem } of [
     assert.equal(findTaskConnections(ecs, task)[0]?.blocked?.problem.type, problem);
   });
 }
+
+test('the scheme of a URL within a URL is not reported as an unknown host', () => {
+  const listHosts = (url: string) => {
+    const world = createWorld(url);
+    const web = createWeb(world, {});
+    const ecs = getEcsContext(world);
+    const service = ecs.state.services[web];
+    const [definition] = Object.values(ecs.state.taskDefinitions);
+    return listUnknownHosts(ecs, indexEndpoints(ecs), definition, service).map(({ host }) => host);
+  };
+  assert.deepEqual(listHosts('jdbc:mysql://db:3306/shop'), ['db']);
+  assert.deepEqual(listHosts('jdbc:mysql://https://example.com:3306/shop'), []);
+});
 
 test('a client alias routes to the container port of running tasks', () => {
   const world = createWorld();
