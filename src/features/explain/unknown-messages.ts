@@ -1,6 +1,6 @@
 import { getGeneralHint } from '../../analysis/diagnosis/index.ts';
 import { quoteShellWord } from '../../base/common/index.ts';
-import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
+import { type Finding, isErrorFinding, listFailedResources } from '../../base/findings/index.ts';
 import { findOutputCause, SYMPTOM } from '../../base/messages/index.ts';
 import { findPrintedError } from './files/symptoms.ts';
 
@@ -63,9 +63,13 @@ export function adviseOnUnknownMessage(
     reason === '' && code === 'DELETE-FAILED' ? 'the stack' : FAILED_RESOURCES.exec(reason)?.[1];
   if (resources !== undefined) {
     const isReported = (id: string): boolean =>
-      all.some((one) => one !== finding && isErrorFinding(one) && one.logicalId === id);
+      all.some(
+        (one) =>
+          one !== finding &&
+          ((isErrorFinding(one) && one.logicalId === id) || listFailedResources(one).includes(id)),
+      );
     if (resources.split(', ').every(isReported))
-      return { ...finding, hint: `The reason is in the errors of ${resources}.` };
+      return { ...finding, hint: `The reason is in the findings about ${resources}.` };
     const unnamed =
       logicalId !== null && reason !== '' ? `<physical ID of ${logicalId}>` : undefined;
     const nested = /^Embedded stack (arn:\S+)/.exec(reason)?.[1] ?? unnamed;
