@@ -32,7 +32,7 @@ async function open(t: TestContext, standIns: string[], files = {}, stack = {}) 
   const template = buildPublicStack(image, stack);
   cli.write('web.yml', standIns[0] === 'django' ? template.replaceAll('8080', '8000') : template);
   const { stdout } = await cli.run('deploy web.yml --runtime docker');
-  const url = /^Open +(\S+)/.exec(stdout)?.[1] ?? assert.fail(stdout);
+  const url = /^Open +(\S+)/m.exec(stdout)?.[1] ?? assert.fail(stdout);
   // Chromium sends all but loopback requests to its proxy, including redirects and WebSockets.
   const outside: string[] = [];
   const refuse = (request) => outside.push(request.url) && request.socket.destroy();
