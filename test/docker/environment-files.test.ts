@@ -104,3 +104,27 @@ test('a value that a container prints is not saved after its file has changed', 
   assert.match(text, /using \*+/);
   assert.doesNotMatch(text, new RegExp(`${TOKEN}|swordfish`));
 });
+
+test('a short value that a container or a test prints alone is neither shown nor saved', async (t) => {
+  const cli = createDockerCli(t);
+  cli.write(`asset.${ASSET}.env`, `LOGIN="swordfish"\nPIN=q4711\nLICENSE=${TOKEN}\nDEBUG=true`);
+  const container = `EnvironmentFiles: [{ Type: s3, Value: 'arn:aws:s3:::assets/${ASSET}.env' }]`;
+  const line = 'echo "Error: $LOGIN has $PIN and $LICENSE, which is $DEBUG"';
+  const deploy = async (script: string, options = '') => {
+    cli.write('web.yml', buildTemplate(await image(t, script), { container }));
+    return cli.run(`deploy web.yml --runtime docker --no-predict --verbose ${options}`.trim());
+  };
+  cli.write('test.sh', 'echo "the page has swordfish"; exit 1');
+  const runs = [
+    await deploy(`${line}; ${KEEP_RUNNING}`, '--test sh\ttest.sh'),
+    await cli.run('describe web --output json'),
+    await cli.run('explain web --output json'),
+    await deploy(`${line}; exit 1`),
+    await cli.run('logs Web'),
+  ];
+  const text = JSON.stringify([runs, readState(cli.folder)]);
+  assert.match(runs[0].stdout + runs[0].stderr, /the page has \*+/);
+  assert.match(runs[3].stdout, /Error: "\*+" has \*+ and \*+, which is true/);
+  assert.match(runs[4].stdout, /which is true/);
+  assert.doesNotMatch(text, new RegExp(`${TOKEN}|swordfish|q4711`));
+});

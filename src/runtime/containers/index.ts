@@ -76,6 +76,13 @@ export {
 } from './crash-evidence.ts';
 export { type ContainerDriver, createContainerDriver } from './driver.ts';
 export type { ContainerEngine, ContainerProbes, TargetAccess } from './engine.ts';
+export {
+  isPrivateWord,
+  listFileValues,
+  maskWords,
+  parseFileReference,
+  unquote,
+} from './file-values.ts';
 export { type ConfigEntry, formatEntries } from './format-entry.ts';
 export {
   completeHostPort,

@@ -45,4 +45,5 @@ export { mayBeEmulatorCrash } from './tasks/emulation.ts';
 export { findHalt } from './tasks/halts.ts';
 export { killPreStartContainers } from './tasks/pre-start.ts';
 export { createExitEvent } from './tasks/stop.ts';
+export { openOutputMask, readTaskOutput } from './tasks/task-output.ts';
 export { listDockerVolumes, removeDockerVolume } from './volumes.ts';

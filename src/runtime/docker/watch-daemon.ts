@@ -1,5 +1,11 @@
 import type { TaskId } from '../../base/common/index.ts';
-import { LABEL, type TaskTracker, type TrackedTask, toContainerName } from '../containers/index.ts';
+import {
+  LABEL,
+  listFileValues,
+  type TaskTracker,
+  type TrackedTask,
+  toContainerName,
+} from '../containers/index.ts';
 import { inspectContainer } from './client/containers.ts';
 import { watchContainers } from './client/events.ts';
 import type { DockerContext } from './context.ts';
@@ -54,27 +60,15 @@ export async function syncContainers(
     if (status !== 'running') continue;
     const name = toContainerName(context.home, tracked.task.spec.task, container);
     const inspected = await inspectContainer(context.daemon, name);
-    concealVariables(context, tracked.task, container, inspected?.variables ?? []);
+    // A container of an earlier command can print a value that its source no longer has.
+    for (const one of listFileValues(tracked.task.spec, container, inspected?.variables ?? []))
+      context.values.conceal?.(one.valueFrom, one.value);
     if (inspected?.isRunning === true) {
-      if (inspected.health !== undefined) emitHealth(context, tracked, container, inspected.health);
+      emitHealth(context, tracked, container, inspected);
       continue;
     }
     hasExited = true;
     tracker.track(tracked, emitExit(context, tracked, container));
   }
   if (!hasExited) tracker.track(tracked, checkPauseContainer(context, tracked));
-}
-
-/** A container of an earlier command can print a value that its source no longer has. */
-function concealVariables(
-  { values }: DockerContext,
-  { spec }: TrackedTask['task'],
-  container: string,
-  variables: readonly string[],
-): void {
-  const { secrets = [] } = spec.containers.find(({ name }) => name === container) ?? {};
-  for (const { name, valueFrom } of secrets) {
-    const value = variables.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
-    if (value) values.conceal?.(valueFrom, value);
-  }
 }

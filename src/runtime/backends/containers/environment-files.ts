@@ -19,23 +19,16 @@ import {
   listDeployments,
   readContent,
 } from '../../backing/aws/file-sources.ts';
+import { isPrivateWord, unquote } from '../../containers/index.ts';
 import { createEcsContext, listAllStacks, type World } from '../../world/index.ts';
-import { notePassword } from './saved-output.ts';
+import { notePassword, noteWord } from './saved-output.ts';
 
 const BYTES_MAX = 1_000_000;
-const REFERENCE = /^(?<file>arn:[\w-]+:s3:::.+)#(?<name>[^#]+)$/;
 /** Another text before an equals sign can be a line of a private key, which must not be saved as a name. */
 const ASSIGNMENT = /^([A-Za-z_][\w.:-]{0,99})=(?!=$)(.+)$/;
 const AWS_LOGIN =
   /^AWS_(PROFILE|ROLE_ARN|WEB_IDENTITY|CONTAINER_|BEARER_TOKEN|ENDPOINT_URL)|(AWS|S3|SES|SQS)\w*_(SECRET(_KEY)?|KEY(_ID)?|(SESSION|SECURITY)_TOKEN)$|SECRET_?ACCESS_?KEY|ACCESS_?KEY_?ID/i;
 const ACCESS_KEY = /\bA[KS]IA[A-Z\d]{16}\b/;
-
-export function parseFileReference(
-  valueFrom: string,
-): { readonly file: string; readonly name: string } | undefined {
-  const { file, name } = REFERENCE.exec(valueFrom)?.groups ?? {};
-  return file && name ? { file, name } : undefined;
-}
 
 /**
  * As the ECS agent does, keeps quotation marks and spaces, and skips empty values.
@@ -134,7 +127,7 @@ export function readFileVariable(
   return value;
 }
 
-/** A value that is a common word is masked only after its name. */
+/** A common setting, such as `true`, is masked only after its name. */
 export function concealFileVariable(worlds: readonly World[], name: string, value: string): void {
   // The name of a stack or a resource is no secret, and the result must be able to show it.
   const isShown = listAllStacks(worlds).some(({ stackName, resources }) =>
@@ -142,9 +135,14 @@ export function concealFileVariable(worlds: readonly World[], name: string, valu
       one?.includes(value),
     ),
   );
-  const forms = [value, value.replace(/^["']|["']$/g, '')];
+  const forms = [value, unquote(value)];
   if (!isDistinctive(value)) forms.push(`${name}=${value}`, `${name}: ${value}`);
   for (const form of isShown ? [] : forms) notePassword(worlds, form);
+  const stated = listAllStacks(worlds)
+    .flatMap(({ resources }) => Object.values(resources))
+    .flatMap(({ type, properties }) => (type === 'AWS::ECS::TaskDefinition' ? properties : []));
+  if (!isShown && isPrivateWord(unquote(value), JSON.stringify(stated)))
+    noteWord(worlds, unquote(value));
 }
 
 export function namesOutsideHost(worlds: readonly World[], name: string, value: string): boolean {

@@ -18,11 +18,15 @@ import {
   revealTokens,
   stripDigest,
 } from '../../../input/language/index.ts';
-import type { SecretResolver, UnresolvedSecret } from '../../containers/index.ts';
+import {
+  parseFileReference,
+  type SecretResolver,
+  type UnresolvedSecret,
+} from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 import type { revealReferences } from './database-references.ts';
-import { concealFileVariable, parseFileReference, readFileVariable } from './environment-files.ts';
+import { concealFileVariable, readFileVariable } from './environment-files.ts';
 import { notePassword } from './saved-output.ts';
 import { parseValueFrom, type SecretReference, toSecretReference } from './secret-reference.ts';
 

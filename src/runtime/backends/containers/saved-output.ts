@@ -14,6 +14,7 @@ import {
   parseObject,
 } from '../../../base/common/index.ts';
 import { noteSecrets } from '../../../base/host/index.ts';
+import { maskWords } from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 
@@ -41,6 +42,14 @@ export function notePassword(worlds: readonly World[], password: string): void {
   if (isDistinctive(password)) noteSecrets(forms);
   for (const world of worlds)
     passwordsOfWorlds.set(world, new Set([...(passwordsOfWorlds.get(world) ?? []), ...forms]));
+}
+
+const wordsOfWorlds = new WeakMap<World, readonly string[]>();
+
+/** Notes a short value of an environment file, which is masked only as a whole word. */
+export function noteWord(worlds: readonly World[], word: string): void {
+  for (const world of worlds)
+    wordsOfWorlds.set(world, [...new Set([...(wordsOfWorlds.get(world) ?? []), word])]);
 }
 
 /** @param data - The world, or records of its operations */
@@ -95,7 +104,7 @@ export function maskContainerOutput(lines: readonly string[], world: World): rea
     ),
   );
   const values = [...listSecretValues(world), ...passwords.filter(isDistinctive)];
-  return lines.map((line) => maskOutput(line, values));
+  return lines.map((line) => maskWords(maskOutput(line, values), wordsOfWorlds.get(world) ?? []));
 }
 
 function listSecretValues(world: World): readonly string[] {

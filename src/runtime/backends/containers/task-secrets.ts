@@ -2,10 +2,14 @@
 
 import type { WorkloadSpec } from '../../../aws/task-runtime/index.ts';
 import { digestSecret } from '../../../base/common/index.ts';
-import type { ContainerTask, SecretResolver } from '../../containers/index.ts';
+import {
+  type ContainerTask,
+  parseFileReference,
+  type SecretResolver,
+} from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
-import { listFileVariables, parseFileReference } from './environment-files.ts';
+import { listFileVariables } from './environment-files.ts';
 import { createResolver } from './resolver.ts';
 
 const REFERENCE = /\{\{resolve:[^{}]+\}\}/g;

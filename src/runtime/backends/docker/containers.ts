@@ -3,6 +3,7 @@ import {
   createDaemonUnavailableError,
   inspectContainer,
   isDaemonUnusable,
+  openOutputMask,
   parseDaemonError,
   readLogTail,
   runAttached,
@@ -34,11 +35,24 @@ export async function openContainers(world: World, stateDir: string): Promise<Co
   }
   const toName = (of: ContainerReference) =>
     'server' in of ? toBackingName(home, of.server) : toContainerName(home, of.task, of.container);
+  async function openMask(of: ContainerReference): Promise<(text: string) => string> {
+    if ('server' in of) return (text) => text;
+    const [task] = Object.values(world.docker).flatMap(({ tasks }) => tasks[of.task] ?? []);
+    const source = task && { daemon, dockerName: toName(of), task, container: of.container };
+    return source ? openOutputMask(source, true) : (text) => text;
+  }
   return {
     isServerRunning: async (server) =>
       (await call(() => inspectContainer(daemon, toName({ server }))))?.isRunning === true,
-    readLog: async (of, lines) =>
-      ((await call(() => readLogTail(daemon, toName(of), lines, true))) ?? []).map(parseTimedLine),
+    async readLog(of, lines) {
+      const read = async () => {
+        const mask = await openMask(of);
+        return (await readLogTail(daemon, toName(of), lines, true))
+          .map(parseTimedLine)
+          .map((line) => ({ ...line, text: mask(line.text) }));
+      };
+      return (await call(read)) ?? [];
+    },
     async follow(of, onLine, signal, tail) {
       const exists = await call(async () => {
         // A restart policy creates a new container under the same name.
@@ -46,7 +60,9 @@ export async function openContainers(world: World, stateDir: string): Promise<Co
         if (followed.has(Id)) return true;
         followed.add(Id);
         const closing = AbortSignal.any([signal]); // a signal warns about more than ten listeners
-        await streamOutput(daemon, Id, { fromStart: true, tail, closing, onLine });
+        const mask = await openMask(of);
+        const onMasked: typeof onLine = (line) => onLine(mask(line));
+        await streamOutput(daemon, Id, { fromStart: true, tail, closing, onLine: onMasked });
         return true;
       });
       return exists === true;

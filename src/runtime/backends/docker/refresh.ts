@@ -8,6 +8,7 @@ import {
   inspectContainer,
   isDaemonUnusable,
   readLogTail,
+  readTaskOutput,
 } from '../../docker/index.ts';
 import type { World } from '../../world/index.ts';
 import type { RefreshOptions } from '../backend.ts';
@@ -38,8 +39,13 @@ export function refreshContainers(world: World, options: RefreshOptions): Promis
         });
         return (await Promise.all(events)).flat();
       },
-      readLog: async (task, container, lines) =>
-        readLogTail(daemon, toContainerName(await getHome(), task, container), lines),
+      async readLog(id, container, lines) {
+        const dockerName = toContainerName(await getHome(), id, container);
+        const [task] = Object.values(world.docker).flatMap(({ tasks }) => tasks[id] ?? []);
+        return task
+          ? readTaskOutput({ daemon, dockerName, task, container }, lines, true)
+          : readLogTail(daemon, dockerName, lines);
+      },
       toUserError: (error) =>
         isDaemonUnusable(error) ? createDaemonUnavailableError(daemon.address, error) : error,
     };

@@ -12,6 +12,7 @@ import { createNetworkLostFailure } from './start-failure.ts';
 import { createExitEvent } from './stop.ts';
 import { waitForCpu } from './task-cpu.ts';
 import { waitForSteadyMemory } from './task-memory.ts';
+import { createOutputMask } from './task-output.ts';
 
 /** Inspects the running containers and reports missed exits. */
 export async function checkLiveness(context: DockerContext, tracked: TrackedTask): Promise<void> {
@@ -70,19 +71,23 @@ export async function inspectHealth(
   await tracked.starts.get(container);
   const name = toContainerName(context.home, tracked.task.spec.task, container);
   const inspected = await inspectContainer(context.daemon, name);
-  if (inspected?.health !== undefined) emitHealth(context, tracked, container, inspected.health);
+  if (inspected !== undefined) emitHealth(context, tracked, container, inspected);
 }
 
 export function emitHealth(
   context: DockerContext,
   tracked: TrackedTask,
   container: string,
-  health: ContainerHealth,
+  {
+    health,
+    variables,
+  }: { readonly health?: ContainerHealth; readonly variables: readonly string[] },
 ): void {
   const { task } = tracked.task.spec;
   const hasHealthCheck = getContainerDefinition(tracked.task, container).healthCheck !== undefined;
-  if (!hasHealthCheck || tracked.ending.signal.aborted) return;
-  context.emit(tracked.env, { type: 'container-health', task, container, ...health });
+  if (!health || !hasHealthCheck || tracked.ending.signal.aborted) return;
+  const output = createOutputMask(tracked.task, container, variables)(health.output);
+  context.emit(tracked.env, { type: 'container-health', task, container, ...health, output });
 }
 
 /** Fails an awsvpc task whose pause container is no longer running. */

@@ -5,6 +5,7 @@ import { copyOutput } from '../client/attach.ts';
 import { streamOutput } from '../client/output.ts';
 import type { DockerContext } from '../context.ts';
 import type { CreateContainerRequest } from './create-request.ts';
+import { openOutputMask } from './task-output.ts';
 
 const getOpenOutputs = memoizeWeakly((_: TrackedTask): Promise<unknown>[] => []);
 
@@ -17,12 +18,14 @@ export async function followOutput(
   if (onOutput === undefined) return;
   const { task, owner } = tracked.task.spec;
   if (fromStart && selectStdout?.({ task, container })) return; // `attachStdout` has both streams.
-  await streamOutput(daemon, toContainerName(home, task, container), {
+  const dockerName = toContainerName(home, task, container);
+  const mask = await openOutputMask({ daemon, dockerName, task: tracked.task, container }, true);
+  await streamOutput(daemon, dockerName, {
     fromStart,
     closing: tracked.closing,
-    onLine: (text) => onOutput({ task, container, text }),
+    onLine: (text) => onOutput({ task, container, text: mask(text) }),
     ...(owner === null && {
-      onErrorLine: (text) => onOutput({ task, container, text, isError: true }),
+      onErrorLine: (text) => onOutput({ task, container, text: mask(text), isError: true }),
       onOpen: (ended) => getOpenOutputs(tracked).push(ended),
     }),
   });

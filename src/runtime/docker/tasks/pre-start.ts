@@ -13,9 +13,9 @@ import {
 } from '../../containers/index.ts';
 import { inspectContainer, removeContainer, removeContainers } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
-import { readLogTail } from '../client/output.ts';
 import type { DockerContext } from '../context.ts';
 import type { CreateContainerRequest } from './create-request.ts';
+import { readTaskOutput } from './task-output.ts';
 
 const POLL_INTERVAL_MS = 200;
 const COMMAND_SUFFIX = '.pre-start';
@@ -149,7 +149,8 @@ async function waitForOutcome(
     inspected = await inspectContainer(daemon, name);
   }
   if (inspected?.isRunning === false && inspected.exitCode === 0) return 'succeeded';
-  const logTail = await readExitLog((lines) => readLogTail(daemon, name, lines));
+  const source = { daemon, dockerName: name, task, container };
+  const logTail = await readExitLog((lines) => readTaskOutput(source, lines));
   if (inspected?.isRunning === false) {
     const exit = { logTail, exitCode: inspected.exitCode, outOfMemory: inspected.outOfMemory };
     const onlyHere = findLocalCause(container, exit, task, true, {

@@ -10,16 +10,16 @@ import {
 } from '../../containers/index.ts';
 import { parseDaemonError } from '../client/errors.ts';
 import { runInContainer } from '../client/exec.ts';
-import { readLogTail } from '../client/output.ts';
 import type { DockerContext } from '../context.ts';
+import { readTaskOutput } from './task-output.ts';
 
 export function createContainerProbes(context: DockerContext): ContainerProbes {
   const { daemon, home } = context;
   return {
-    readOutput: ({ spec }, container) =>
-      readExitLog((lines) =>
-        readLogTail(daemon, toContainerName(home, spec.task, container), lines),
-      ),
+    readOutput(task, container) {
+      const dockerName = toContainerName(home, task.spec.task, container);
+      return readExitLog((lines) => readTaskOutput({ daemon, dockerName, task, container }, lines));
+    },
     async runHealthCheck(tracked, container) {
       const { task, ending, closing } = tracked;
       const definition = getContainerDefinition(task, container);

@@ -26,7 +26,6 @@ import {
 import { inspectContainer, removeContainers, stopContainer } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { findLocalImage } from '../client/images.ts';
-import { readLogTail } from '../client/output.ts';
 import { settleAll } from '../client/retry.ts';
 import type { ContainerScope, DockerContext } from '../context.ts';
 import { readSocketTable } from '../listeners.ts';
@@ -36,17 +35,16 @@ import { describeEmulatorCrash, mayBeEmulatorCrash } from './emulation.ts';
 import { drainOutput } from './follow-output.ts';
 import { findDiskShortage, findMemoryShortage } from './host-shortages.ts';
 import { findMemoryKill } from './task-memory.ts';
+import { type OutputSource, readTaskOutput } from './task-output.ts';
 
 /** @param exitCode - used if the container was removed, which by default means it was killed */
 async function inspectExit(
-  daemon: DockerDaemon,
-  name: string,
-  task: ContainerTask,
+  source: OutputSource,
   exitCode = SIGKILL_EXIT_CODE,
 ): Promise<ContainerExit> {
-  const inspected = await inspectContainer(daemon, name);
+  const inspected = await inspectContainer(source.daemon, source.dockerName);
   if (inspected === undefined) return { exitCode, outOfMemory: false, logTail: [] };
-  const logTail = await readExitLog((lines) => readLogTail(daemon, name, lines), task);
+  const logTail = await readExitLog((lines) => readTaskOutput(source, lines), source.task);
   const { outOfMemory, ranMs } = inspected;
   return { exitCode: inspected.exitCode, outOfMemory, logTail, ...(ranMs && { ranMs }) };
 }
@@ -98,7 +96,10 @@ export async function createExitEvent(
 ): Promise<ContainerTaskEvent> {
   const id = task.spec.task;
   const name = toContainerName(context.home, id, container);
-  const end = await inspectExit(context.daemon, name, task, exitCode);
+  const end = await inspectExit(
+    { daemon: context.daemon, dockerName: name, task, container },
+    exitCode,
+  );
   const taskMemoryUse = end.exitCode === SIGKILL_EXIT_CODE && findMemoryKill(task, container);
   const killed = taskMemoryUse && { ...end, outOfMemory: true, taskMemoryUse };
   const exit =
@@ -182,13 +183,14 @@ async function stopIfRunning(
   const graceSeconds =
     task.hasFailedEarly || task.isProbed ? 1 : (stopTimeoutSeconds ?? STOP_TIMEOUT_SECONDS);
   const seconds = task.isCanceled ? 0 : graceSeconds;
+  const source = { daemon: context.daemon, dockerName, task, container: name };
   // Messages about the shutdown would hide why the task failed its health checks.
   const isFailing = task.hasFailedEarly || [...targets.values()].some((one) => one.isFailing);
   const logTail = isFailing
-    ? await readExitLog((lines) => readLogTail(context.daemon, dockerName, lines), task)
+    ? await readExitLog((lines) => readTaskOutput(source, lines), task)
     : [];
   const { hadExited } = await stopContainer(context.daemon, dockerName, seconds, closing);
-  const end = await inspectExit(context.daemon, dockerName, task);
+  const end = await inspectExit(source);
   const exit = logTail.length > 0 ? { ...end, logTail } : end;
   const onlyHere = isReady
     ? undefined

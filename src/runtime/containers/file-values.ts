@@ -1,0 +1,52 @@
+// Keeps the values of an environment file out of a container's output.
+
+import type { WorkloadSpec } from '../../aws/task-runtime/index.ts';
+import { escapeRegExp, isDistinctive, MASK } from '../../base/common/index.ts';
+
+const REFERENCE = /^(?<file>arn:[\w-]+:s3:::.+)#(?<name>[^#]+)$/;
+/** Values that any program prints for other reasons, and that tell nothing about a file. */
+const COMMON_SETTING =
+  /^(.{0,2}|[-*.]*|true|false|yes|off|none|null|trace|debug|info|warn(ing)?|error|fatal|dev(elopment)?|test|staging|prod(uction)?|local(host)?|https?|json|utf-?8)$/is;
+
+export function parseFileReference(
+  valueFrom: string,
+): { readonly file: string; readonly name: string } | undefined {
+  const { file, name } = REFERENCE.exec(valueFrom)?.groups ?? {};
+  return file && name ? { file, name } : undefined;
+}
+
+/** @param variables - Those of the container, as `NAME=value` */
+export function listFileValues(
+  { containers }: WorkloadSpec,
+  container: string,
+  variables: readonly string[],
+): readonly { readonly valueFrom: string; readonly value: string }[] {
+  const { secrets = [] } = containers.find(({ name }) => name === container) ?? {};
+  return secrets.flatMap(({ name, valueFrom }) => {
+    const value = variables.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
+    return value && parseFileReference(valueFrom) ? { valueFrom, value } : [];
+  });
+}
+
+export function unquote(value: string): string {
+  return value.replace(/^["']|["']$/g, '');
+}
+
+/**
+ * Whether a value is too short to be masked in any text, but must be masked in a container's output.
+ *
+ * @param stated - What the templates say, which is no secret
+ */
+export function isPrivateWord(value: string, stated: string): boolean {
+  return (
+    !isDistinctive(value) && !COMMON_SETTING.test(value) && maskWords(stated, [value]) === stated
+  );
+}
+
+/** A color code can precede a word. */
+export function maskWords(text: string, words: readonly string[]): string {
+  if (words.length === 0) return text;
+  const choice = words.toSorted((a, b) => b.length - a.length).map(escapeRegExp);
+  const pattern = String.raw`(?<=^|[^A-Za-z\d]|\[[\d;]*m|\\[nrt])(?:${choice.join('|')})(?![A-Za-z\d])`;
+  return text.replace(new RegExp(pattern, 'g'), MASK);
+}
