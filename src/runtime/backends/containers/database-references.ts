@@ -101,7 +101,10 @@ export function revealReferences(
     if (part === 'name')
       return read(server.database) ?? (server.engine === 'postgres' ? 'postgres' : '');
     const value = (part === 'user' ? read(server.user) : readPassword()) ?? '';
-    return URL_LOGIN.test(before) ? encodeURIComponent(value) : value;
+    // An earlier reference can have a slash.
+    return URL_LOGIN.test(replaceDatabaseReferences(before, () => ''))
+      ? encodeURIComponent(value)
+      : value;
   });
 }
 
