@@ -9,7 +9,7 @@ import type {
   UnavailableDependency,
 } from './state.ts';
 
-/** Lists the stand-ins of the latest task of a service, even if it has stopped. */
+/** Lists the stand-ins of the latest task with the latest images of a service, even if it has stopped. */
 export function listStandIns(
   state: ContainerRuntimeState,
   service: string,
@@ -19,7 +19,8 @@ export function listStandIns(
 
 export function recordStandIns(state: ContainerRuntimeState, task: ContainerTask): void {
   const { spec, dependencies, local } = task;
-  if (spec.owner === null || dependencies === undefined) return;
+  // A task that returns to the previous images must not hide what the failed ones lacked.
+  if (spec.owner === null || dependencies === undefined || task.owner.kept) return;
   const databases = listEmptyDatabases(task);
   const all = spec.containers.flatMap((definition) => {
     const { name: container } = definition;
