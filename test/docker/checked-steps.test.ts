@@ -11,6 +11,7 @@ import {
   KEEP_RUNNING,
   OFFLINE_REGISTRY,
 } from './docker-cli.ts';
+import { buildImage, removeImage } from './images.ts';
 
 const toImage = (name: string) => `000000000000.dkr.ecr.us-east-1.amazonaws.com/${name}:1`;
 const toTask = (name: string) => `  ${name}:
@@ -21,7 +22,7 @@ const toTask = (name: string) => `  ${name}:
 `;
 
 async function openProject(t: TestContext) {
-  const cli = createDockerCli(t);
+  const cli = createDockerCli(t, { predict: true });
   const base = await image(t, KEEP_RUNNING);
   return {
     cli,
@@ -164,6 +165,40 @@ describe('the first run', { concurrency: 3 }, () => {
     );
     const filled = await deploy('--dockerfile app=Dockerfile');
     assert.equal(filled.code, 0, filled.story);
+  });
+
+  test('an empty build argument gets a step after a return to the sample image', async (t) => {
+    const { cli, writeDockerfile, deploy } = await openProject(t);
+    const sample = 'nginx:latest';
+    await buildImage(sample, {}, { cmd: ['/bin/sh', '-c', KEEP_RUNNING] });
+    t.after(() => removeImage(sample));
+    const line = "sleep 8; echo 'Error: Invalid URL'; exit 1";
+    const command = `CMD ${JSON.stringify(['sh', '-c', line])}`;
+    const container = 'PortMappings: [{ ContainerPort: 8080 }]';
+    cli.write(
+      'web.yml',
+      `Parameters: { Image: { Type: String, Default: '${sample}' } }
+${buildTemplate('OWN', { container }).replace("'OWN'", '!Ref Image')}`,
+    );
+    writeDockerfile('Dockerfile', 'ARG STORE_URL', 'ENV STORE_URL=$STORE_URL', command);
+    assert.equal((await deploy()).code, 0);
+    cli.write('overcast-cfn.yml', 'images: [{ image: app, dockerfile: Dockerfile }]');
+    const { code, result } = await cli.json('deploy web.yml --runtime docker --invent');
+    assert.equal(code, 5, JSON.stringify(result.diagnosis));
+    assert.match(result.setup?.obstacles[0]?.text ?? '', /without STORE_URL.*buildArgs/);
+  });
+
+  test('a scaled service that fails is withdrawn', async (t) => {
+    const { cli, writeDockerfile, deploy } = await openProject(t);
+    const resources = `${toTask('Agent')}  Helper:
+    Type: AWS::ECS::Service
+    Properties: { Cluster: !Ref Cluster, TaskDefinition: !Ref Agent, DesiredCount: 0 }`;
+    cli.write('web.yml', buildTemplate(await image(t, KEEP_RUNNING), { resources }));
+    writeDockerfile('Dockerfile', `CMD ["sh", "-c", "echo 'KeyError: 7'; exit 1"]`);
+    const failed = await deploy('--dockerfile agent=Dockerfile --scale Helper=1');
+    assert.match(failed.texts, /^Helper has a DesiredCount of 0.*--scale Helper=0$/, failed.story);
+    const { code, story } = await deploy('--dockerfile agent=Dockerfile --scale Helper=0');
+    assert.equal(code, 0, story);
   });
 
   test('of a remembered option and an entry, the newer one builds the image', async (t) => {

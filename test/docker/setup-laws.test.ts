@@ -8,7 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { writeFiles } from '../integration/check/sample-project.ts';
 import { ROOT } from '../support/root.ts';
 import { listSeeds } from '../support/seeds.ts';
-import { createDockerCli } from './docker-cli.ts';
+import { createDockerCli, OFFLINE_REGISTRY } from './docker-cli.ts';
 import {
   DATABASES,
   generateFiles,
@@ -115,7 +115,18 @@ for (const seed of listSeeds(3)) {
 }
 
 /** Each is the reason why a likely setting cannot work, or why the first command fails. */
-const TRAPS = ['failing migration', 'ignored migration', 'no database name', 'retired version'];
+const TRAPS = [
+  'failing migration',
+  'ignored migration',
+  'no database name',
+  'retired version',
+  'other database',
+];
+/** The errors with which a printed setting fails. */
+const ERRORS = {
+  'failing migration': 'seed\\.csv',
+  'other database': 'connection to server',
+};
 
 for (const seed of listSeeds(TRAPS.length)) {
   const trap = deal(seed, 'trap', TRAPS);
@@ -134,8 +145,20 @@ for (const seed of listSeeds(TRAPS.length)) {
     if (trap === 'ignored migration') cli.write('.dockerignore', 'manage.py\n');
     if (trap === 'failing migration')
       cli.write(project.migration === 'tool' ? 'manage.py' : 'migrate.py', 'open("/seed.csv")\n');
+    if (trap === 'other database')
+      cli.write(
+        'client.py',
+        generateFiles(project)['client.py'].replace(
+          "['psql', url,",
+          "['psql', url.replace('/notes', '/other'),",
+        ),
+      );
     const rate = ({ code, text, page }) =>
       [/the test (passed|failed|exited)/.test(text), page !== '', code === 0].lastIndexOf(true);
+    const isWithdrawn = ({ text }) =>
+      new RegExp(`here: - [^"]* failed with ".*${ERRORS[trap]}.*Remove`).test(
+        text.replace(/\s+/g, ' '),
+      );
     const followed: string[] = [];
     let run = await deploy();
     while (/overcast-cfn\.yml:\n\n|^\s*overcast-cfn deploy .*--assume-existing/m.test(run.text)) {
@@ -145,20 +168,49 @@ for (const seed of listSeeds(TRAPS.length)) {
       appendFileSync(config, `${block}\n`);
       const earlier = run;
       run = await paste(command);
-      const isWithdrawn =
-        /preStart at overcast-cfn\.yml:\d+ failed with[\s\S]*seed\.csv[\s\S]*Remove/.test(run.text);
-      assert.ok(rate(run) >= rate(earlier) || isWithdrawn, `${earlier.text}\n${run.text}`);
+      assert.ok(rate(run) >= rate(earlier) || isWithdrawn(run), `${earlier.text}\n${run.text}`);
     }
+    assert.equal(isWithdrawn(run), trap in ERRORS, run.text);
     assert.notDeepEqual(followed, [], run.text);
-    assert.equal(run.code === 0, !trap.includes('migration'), run.text);
+    assert.equal(run.code === 0, ['no database name', 'retired version'].includes(trap), run.text);
   });
 }
+
+test('an address that a container rejects is withdrawn, unless the previous version works with it', async (t) => {
+  const { cli, config, deploy } = openProject(t, { ...PLAIN, queriesFirst: true });
+  const stated = 'images: [{ image: storefront, dockerfile: Dockerfile }]\n';
+  const address = (name: string) =>
+    `${stated}secrets:\n  /shop/database-url: "postgresql://{{database:data/Database:user}}:{{database:data/Database:password}}@{{database:data/Database:host}}/${name}"\n`;
+  writeFileSync(config, address('other'));
+  const rejected = await deploy();
+  const text = rejected.text.replace(/\s+/g, ' ');
+  assert.equal(rejected.code, 5, rejected.text);
+  assert.match(text, /cannot use the address .* secrets\.\/shop\/database-url.* Remove that entry/);
+
+  writeFileSync(config, address('notes') + TASK_SETTING);
+  assert.equal((await deploy()).code, 0);
+  cli.write('app.py', 'raise RuntimeError(\'FATAL: database "typo" does not exist\')\n');
+  const broken = await deploy();
+  assert.equal(broken.code, 1, broken.text);
+  assert.doesNotMatch(broken.text, /Remove/);
+});
+
+test('an image of serverImages that fails is withdrawn, although the earlier server still runs', async (t) => {
+  const { config, deploy } = openProject(t, PLAIN);
+  writeFileSync(config, URL_SETTING + TASK_SETTING);
+  assert.equal((await deploy()).code, 0);
+  appendFileSync(config, `serverImages: { "postgres:15": ${OFFLINE_REGISTRY}/postgis:15 }\n`);
+  assert.match((await deploy()).text, /postgis:15 under serverImages failed/);
+  writeFileSync(config, URL_SETTING + TASK_SETTING);
+  const { code, page, text } = await deploy();
+  assert.deepEqual([code, page, /serverImages/.test(text)], [0, 'row', false], text);
+});
 
 test('the rows of a database that AWS would not create survive a repeat and its correction', async (t) => {
   const withVersion = (EngineVersion: string) => ({ ...PLAIN, properties: { EngineVersion } });
   const { cli, config, common, paste, deploy } = openProject(t, withVersion('15.3'));
   writeFileSync(config, URL_SETTING + TASK_SETTING);
-  cli.write('compose.yml', 'services: { data: { image: "postgis/postgis:15-3.5" } }');
+  cli.write('compose.yml', 'services:\n  data:\n    image: postgis/postgis:15-3.5\n');
   const assertRun = async (...expected: unknown[]) => {
     const { code, page, text } = await deploy();
     assert.deepEqual([code, page.split(' ').sort().join(' ')], expected, text);

@@ -27,6 +27,11 @@ export const SYMPTOMS = {
   ),
   'rejected-login':
     /password authentication failed|Access denied for user|Login failed for user|\bP1000\b|\bWRONGPASS\b|\bNOAUTH\b|(Mongo\w+|OperationFailure): (bad auth|Authentication failed)|no password supplied/,
+  /** A parser does not know which variable had the address. */
+  'unreadable-address':
+    /\b(no|missing|invalid|unsupported)\s(\w+\s)?scheme\b|\b(invalid|malformed|empty|pars(e|ing))\b.{0,30}\b(ur[li]|dsn|connection string)\b|connection string is invalid|No suitable driver|Can't load plugin: sqlalchemy\.dialects|requires an async driver/i,
+  'unknown-database':
+    /database \S+ (does not|doesn't) exist|Unknown database|Incorrect database name|No database selected/i,
   /** A mail client that reaches no server, or whose login is refused. */
   'unsent-mail':
     /smtplib|SMTP\w*(Error|Exception)|Mail(Send|Authentication|Connect)Exception|nodemailer|\bEAUTH\b|\b535[ -](5\.7|Auth)/,

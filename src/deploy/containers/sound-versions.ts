@@ -20,7 +20,12 @@ export function keepSoundVersions(world: World, root: Stack): readonly StackServ
     const { deployment, isComplete } = findLatestDeployment(world, service);
     const [task] = listLatestTasks(world, service);
     if (!state || !task || !isComplete) continue;
-    const lacking = task.dependencies?.unavailable?.map(({ name }) => name) ?? [];
+    const lacking = [
+      ...(task.dependencies?.unavailable ?? []).map(({ name }) => name),
+      ...Object.values(task.local ?? {}).flatMap(({ addressSettings = [] }) =>
+        addressSettings.map(({ digest }) => digest),
+      ),
+    ];
     const version = {
       deployment,
       taskDefinition: task.spec.taskDefinition,

@@ -90,22 +90,21 @@ export async function deployTargets(
   const setup =
     project &&
     targets &&
-    (hasFailed || tx.worlds.some(hasEmptyFrontEnd)) &&
+    (hasFailed || tx.worlds.some(hasEmptyFrontEnd) || context.known.local?.serverImages) &&
     !ended.interrupted &&
     !runner.lost &&
     request.execute &&
     runsStage(request, 'smoke-test')
-      ? await (await import('./setup/setup-step.ts'))[hasFailed ? 'proposeSetup' : 'proposeFiles'](
-          context,
-          {
-            targets,
-            project,
-            result,
-            test,
-            missingImages,
-            sinceMs,
-          },
-        )
+      ? await (await import('./setup/setup-step.ts'))[
+          hasFailed ? 'proposeSetup' : 'proposeAfterSuccess'
+        ](context, {
+          targets,
+          project,
+          result,
+          test,
+          missingImages,
+          sinceMs,
+        })
       : undefined;
   const outcome = setup ? { ...ended, result: { ...result, setup } } : ended;
   return needed?.conclude(outcome) ?? outcome;

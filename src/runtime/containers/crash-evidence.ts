@@ -7,6 +7,7 @@ import {
   isFailedRequest,
   listUnsetVariables,
   PROGRAM_FAULT,
+  SYMPTOMS,
   showsSymptom,
   showsUnreachableHost,
   WRONG_ARCHITECTURE,
@@ -153,9 +154,6 @@ function lacksVariable(
 }
 
 const ADDRESS_VARIABLE = /(^|_)(UR[LI]|DSN|ENDPOINT|CONNECTION_STRING)$/i;
-/** A parser does not know which variable had the address. */
-const UNREADABLE_ADDRESS =
-  /\b(no|missing|invalid|unsupported)\s(\w+\s)?scheme\b|\b(invalid|malformed|empty|pars(e|ing))\b.{0,30}\b(ur[li]|dsn|connection string)\b|connection string is invalid/i;
 
 export function namesEmptyVariable(
   { emptyVariables = [] }: UnavailableDependency,
@@ -163,7 +161,7 @@ export function namesEmptyVariable(
 ): boolean {
   const error = quoteError(output).join(' ');
   const isEmptyAddress = (name: string): boolean =>
-    ADDRESS_VARIABLE.test(name) && UNREADABLE_ADDRESS.test(error);
+    ADDRESS_VARIABLE.test(name) && SYMPTOMS['unreadable-address'].test(error);
   return emptyVariables.some((name) => error.split(/\W+/).includes(name) || isEmptyAddress(name));
 }
 

@@ -4,6 +4,7 @@
  */
 
 export { LOCAL_BUILD_ERROR } from '../../base/messages/index.ts';
+export { findRejectedAddress, nameAddressSettings } from './address-settings.ts';
 export {
   AUTHORITY_HASH_NAME,
   AUTHORITY_PATH,
@@ -120,6 +121,7 @@ export {
 export { listStandIns, toStandIns } from './stand-ins.ts';
 export type { LocalSite, MissingValue, VersionProof } from './state.ts';
 export {
+  type AddressSetting,
   type ApplicationCall,
   type ContainerExit,
   type ContainerHealth,

@@ -1,6 +1,7 @@
 import type { LocalProblem } from '../../aws/task-runtime/index.ts';
 import { quoteError } from '../../base/common/index.ts';
 import { listUnsetVariables, showsSymptom } from '../../base/messages/index.ts';
+import { findRejectedSetting } from './address-settings.ts';
 import { findServerLimit } from './backing/server-limits.ts';
 import { explainsOutput, isQuoted, namesEmptyVariable } from './crash-evidence.ts';
 import { listEmptyDatabases, toStandIns } from './stand-ins.ts';
@@ -108,6 +109,7 @@ export function findLocalCause(
 ): LocalProblem | undefined {
   return (
     findServerLimit(container, exit, task) ??
+    findRejectedSetting(container, exit, task) ??
     findEmptyDatabase(container, exit, task) ??
     findMissingDependency(container, exit, task, hasExited, unshown) ??
     findUnansweredCall(container, exit, task) ??

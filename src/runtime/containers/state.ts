@@ -315,6 +315,7 @@ export interface LocalContainer {
   /** The key of its entry, or the one that a new entry needs. */
   readonly key: string;
   readonly testVariables: readonly string[];
+  readonly addressSettings?: readonly AddressSetting[];
   /** The variables of its environment files that could reach a live system. */
   readonly omittedVariables?: readonly string[];
   /** Set if a finding prints the entry that would help. `deploy` ends with one block instead. */
@@ -330,6 +331,14 @@ export interface LocalContainer {
   readonly isSidecar?: true;
   /** Set if it comes from a vendor, and runs beside an image of the project. */
   readonly isCompanion?: true;
+}
+
+/** A value of the configuration that leads a container to a local database or cache. */
+export interface AddressSetting {
+  /** Such as `containers.web.environment.DATABASE_URL`. */
+  readonly path: string;
+  /** Identifies it with its value. */
+  readonly digest: string;
 }
 
 /** Something that a task gets here in place of what it gets on AWS. */
@@ -432,6 +441,8 @@ export interface UnavailableDependency {
   readonly isRemote?: true;
   /** Set for a server that would run here, but has not started. */
   readonly isUnstarted?: true;
+  /** The image of `serverImages` with which that server has never started. */
+  readonly failedImage?: string;
   /** Set for an AWS service or resource. It explains only a crash that shows a call to AWS. */
   readonly isAws?: true;
   /** Set for a build argument that was left out: its name, and the variables that get its value. */

@@ -61,7 +61,11 @@ export function listSetupContainers(
     .flatMap((root) => listWorkloads(world, root))
     .flatMap(({ spec: declared, ...owner }) => {
       const options = { stackName: owner.stack.stackName, publish: '', images: {} };
-      const task = configureTask({ world, entries, values: real }, declared, options);
+      const task = configureTask(
+        { world, entries, values: real, settings: known.local },
+        declared,
+        options,
+      );
       const { unavailable = [] } = describeInventedSecrets({ values }, task.spec);
       const invented = [...unavailable, ...listInventedValues(world, task)];
       return task.spec.containers.map((configured) => {

@@ -1,12 +1,11 @@
 // Proposes the migration that a pipeline or a person runs on AWS.
 
 import type { LogicalId } from '../../../base/common/index.ts';
-import { maskOutput, quoteError, quoteShellWord } from '../../../base/common/index.ts';
+import { maskOutput, quoteShellWord } from '../../../base/common/index.ts';
 import { showsSymptom } from '../../../base/messages/index.ts';
 import { mayRunTask } from '../../../deploy/handlers/stated-runs.ts';
 import { isMigration } from '../../../input/discovery/index.ts';
 import type { ConfigEntry } from '../../../runtime/containers/index.ts';
-import type { World } from '../../../runtime/world/index.ts';
 import { type SetupContainer, toServiceKey } from './containers.ts';
 import { usesDatabase } from './database-obstacles.ts';
 import { nameResource, type Obstacle, type SetupFacts, selectOutput } from './obstacle.ts';
@@ -84,21 +83,6 @@ function prefixDirectory(
   return directory === undefined || typeof command !== 'string'
     ? command
     : `cd ${quoteShellWord(directory)} && ${command}`;
-}
-
-/** A failed `preStart` hides the application, so nothing else is proposed. */
-export function findFailedPreStart({ accounts }: World, sinceMs: number): Obstacle | undefined {
-  const failed = Object.values(accounts)
-    .flatMap(({ ecs }) => Object.values({ ...ecs.stoppedTasks, ...ecs.tasks }))
-    .filter(({ createdAtMs }) => createdAtMs >= sinceMs)
-    .flatMap(({ containers }) => containers)
-    .findLast(({ isPreStart }) => isPreStart);
-  if (failed === undefined) return undefined;
-  const { preStartLine = 'overcast-cfn.yml', logTail } = failed;
-  const error = quoteError(logTail).at(-1)?.trim().slice(0, COMMAND_LENGTH_MAX);
-  return {
-    text: `The preStart at ${preStartLine} failed${error ? ` with "${error}"` : ''}. Remove that entry, unless you can correct it`,
-  };
 }
 
 function describeCommand({ definition: { name, entryPoint, command } }: SetupContainer): string {

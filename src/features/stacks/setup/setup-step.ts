@@ -27,8 +27,14 @@ import { listArgumentObstacles } from './argument-obstacles.ts';
 import { listSetupContainers, type SetupContainer, toServiceKey } from './containers.ts';
 import { listDatabaseObstacles } from './database-obstacles.ts';
 import { listEdgeObstacles } from './edge-obstacles.ts';
+import {
+  findFailedPreStart,
+  listFailedAddresses,
+  listFailedImages,
+  listFailedScales,
+} from './failed-settings.ts';
 import { createImageInspector } from './image-contents.ts';
-import { findFailedPreStart, findMigrationObstacle } from './migration-obstacles.ts';
+import { findMigrationObstacle } from './migration-obstacles.ts';
 import type { MissingImage } from './missing-images.ts';
 import {
   describeServers,
@@ -57,7 +63,6 @@ export async function proposeSetup(
   { targets, project, result, test, missingImages, sinceMs }: FailedDeployment,
 ): Promise<SetupStep | undefined> {
   const { tx, request, known } = context;
-  const preStart = findFailedPreStart(tx.session('docker').world, sinceMs);
   const errors = result.diagnosis.filter(({ severity }) => severity === 'error');
   const quoted = errors.flatMap(({ evidence }) =>
     evidence.filter(({ source }) => source === 'container-log'),
@@ -94,15 +99,22 @@ export async function proposeSetup(
   const hasWorked = result.stacks.some((stack) =>
     stack.services.some((one) => hasReturned(one, stack)),
   );
+  const preStart = findFailedPreStart(tx.session('docker').world, sinceMs);
+  // A `preStart` also fails on a wrong address, or without its server.
+  const failed = [
+    ...listFailedImages(context),
+    ...(preStart ? [preStart] : listFailedAddresses(facts, result)),
+  ];
+  const scales = hasWorked ? [] : listFailedScales(context, facts, result);
   // A fault that AWS would have too needs a correction, and no setting.
   const isLocal =
-    preStart !== undefined ||
+    failed.length > 0 ||
     (!hasWorked &&
       containers.some((one) => one.hasFiller && selectOutput(facts, one).length > 0)) ||
     early.some(({ isForeseen }) => !isForeseen) ||
     ['stable', 'undetermined'].includes(result.verdict) ||
     logs.some(({ lines }) => lines.some((line) => showsSymptom(line, 'missing-table')));
-  if (!isLocal) return undefined;
+  if (!isLocal) return toSetupStep(project, scales, () => undefined);
   const isHidden = early.length + idle.filter(({ entries }) => entries).length > 0;
   // An application whose test has passed lacks nothing that it needs.
   const later = test?.status === 'passed' ? [] : listApplicationObstacles(facts, isHidden);
@@ -115,22 +127,27 @@ export async function proposeSetup(
   );
   const builds = listArgumentObstacles(running, targets, facts);
   const all = [...early, ...idle, ...builds, ...later, ...edges, ...listUnstartedServers(running)];
-  // The application has not run behind a failed preStart, so only what its output shows is proposed.
+  // The application has not run behind a failed setting, so only what its output shows is proposed.
   const isShown = ({ isForeseen, entries = [] }: Obstacle): boolean =>
     !isForeseen && entries.some((one) => !one.isOpen);
-  return toSetupStep(project, preStart ? [preStart, ...all.filter(isShown)] : all, (words) =>
-    extendCommand(request, done, words),
-  );
+  const obstacles =
+    failed.length > 0
+      ? [...failed, ...all.filter(isShown)]
+      : [...all, ...(all.some(isShown) ? [] : scales)];
+  return toSetupStep(project, obstacles, (words) => extendCommand(request, done, words));
 }
 
-/** An application whose services work can still lack its pages. */
-export function proposeFiles(
-  { tx }: DeployContext,
+/** An application whose services work can still lack its pages, or the image of a server. */
+export function proposeAfterSuccess(
+  context: DeployContext,
   { project, result }: FailedDeployment,
 ): SetupStep | undefined {
   return toSetupStep(
     project,
-    listEdgeObstacles(tx.session('docker').world, project, result, false),
+    [
+      ...listFailedImages(context),
+      ...listEdgeObstacles(context.tx.session('docker').world, project, result, false),
+    ],
     () => undefined,
   );
 }

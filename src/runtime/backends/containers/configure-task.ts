@@ -8,13 +8,17 @@ import type {
 import {
   type ContainerEntries,
   type ContainerEntry,
+  computeDigest,
+  getOwnMember,
   type LocalSettings,
   listContainerKeys,
+  listDatabaseReferences,
   mayNameSecret,
   mergeContainerEntries,
 } from '../../../base/common/index.ts';
 import { revealVariables } from '../../backing/index.ts';
 import {
+  type AddressSetting,
   type ConfiguredTask,
   type ContainerStackOptions,
   readServerVariable,
@@ -24,6 +28,7 @@ import {
 import { findServiceStack, findStackResource, type World } from '../../world/index.ts';
 import { listFileVariables, namesOutsideHost } from './environment-files.ts';
 import type { GivenVariableReader } from './given-values.ts';
+import { getSecretName, parseValueFrom } from './secret-reference.ts';
 import { listSidecars, listVendorContainers } from './sidecars.ts';
 
 export interface TaskConfiguration {
@@ -31,7 +36,7 @@ export interface TaskConfiguration {
   readonly entries: ContainerEntries;
   /** Must not invent secrets. */
   readonly values: SecretResolver;
-  readonly preStartLines?: LocalSettings['preStartLines'] | undefined;
+  readonly settings?: LocalSettings | undefined;
   readonly printsEntries?: true | undefined;
   readonly listGiven?: GivenVariableReader;
   /** Receives the names of the variables that get a test value, and of those that do not. */
@@ -39,7 +44,7 @@ export interface TaskConfiguration {
 }
 
 export function configureTask(
-  { world, entries, values, preStartLines, printsEntries, listGiven, note }: TaskConfiguration,
+  { world, entries, values, settings, printsEntries, listGiven, note }: TaskConfiguration,
   spec: WorkloadSpec,
   owner: ContainerStackOptions,
 ): ConfiguredTask {
@@ -63,7 +68,7 @@ export function configureTask(
     const entry = found
       .map((key) => entries[key])
       .reduce<ContainerEntry>(mergeContainerEntries, {});
-    const preStartLine = found.flatMap((key) => preStartLines?.[key] ?? []).at(-1);
+    const preStartLine = found.flatMap((key) => settings?.preStartLines[key] ?? []).at(-1);
     const standIn = isOwn(definition) ? undefined : entry.image;
     const given = listGiven?.(spec, definition, entry) ?? [];
     if (given.length > 0)
@@ -80,12 +85,17 @@ export function configureTask(
       ...definition,
       ...variables,
     });
+    const written = found.flatMap((key) =>
+      used.map((variable) => ({ key, variable, value: entries[key]?.environment?.[variable] })),
+    );
+    const addressSettings = listAddressSettings(loaded, entry, written, settings?.secrets);
     return {
       definition: loaded,
       // The most specific entry decides, so a suggestion must extend that one.
       local: {
         key: found.at(-1) ?? name,
         testVariables: used,
+        ...(addressSettings.length > 0 && { addressSettings }),
         ...(omitted.length > 0 && { omittedVariables: omitted }),
         ...(printsEntries && { printsEntries }),
         ...(entry.preStart && { preStart: entry.preStart }),
@@ -106,6 +116,30 @@ export function configureTask(
     ...(world.holdsServices && { isProbed: true }),
     assumed: all.flatMap(({ assumed }) => assumed),
   };
+}
+
+/** @param written - The test values of each entry, the most specific last */
+function listAddressSettings(
+  { secrets }: ContainerDefinition,
+  { servers = [] }: ContainerEntry,
+  written: readonly { key: string; variable: string; value: string | undefined }[],
+  given: LocalSettings['secrets'] = {},
+): readonly AddressSetting[] {
+  const own = new Map(
+    written.flatMap(({ key, variable, value }) =>
+      value ? [[variable, [`containers.${key}.environment.${variable}`, value]] as const] : [],
+    ),
+  );
+  const shared = secrets
+    .map(({ valueFrom }) => getSecretName(parseValueFrom(valueFrom)))
+    .map((name) => [`secrets.${name}`, String(getOwnMember(given, name))] as const);
+  return [...own.values(), ...shared]
+    .filter(
+      ([, value]) =>
+        listDatabaseReferences(value).some(({ part }) => part === 'url' || part === 'host') ||
+        servers.some(({ engine, host }) => engine !== 'mail' && value.includes(host)),
+    )
+    .map(([path, value]) => ({ path, digest: computeDigest('sha256', `${path}=${value}`) }));
 }
 
 /** A one-off task has the entries of a service with the same task definition. */

@@ -121,7 +121,7 @@ function toTaskConfiguration({ world, worlds, known, progress }: ConnectOptions)
       world,
       entries,
       values,
-      preStartLines: known.local?.preStartLines,
+      settings: known.local,
       printsEntries: known.printsEntries,
       listGiven,
       note,

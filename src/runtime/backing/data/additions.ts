@@ -6,6 +6,7 @@ import {
   suggestMigration,
   type TaskAdditions,
   TRUST_PATH,
+  type UnavailableDependency,
 } from '../../containers/index.ts';
 import type { DataServer } from './data-server.ts';
 import { ENGINES } from './engines/index.ts';
@@ -50,20 +51,12 @@ const VERIFIES_CERTIFICATE =
 export function describeUnavailable(
   { container, endpoint }: DataReference,
   reason: string,
-  hint = OTHER_RUNTIME_HINT,
-  isUnstarted = false,
+  details: Pick<UnavailableDependency, 'hint' | 'isUnstarted' | 'failedImage'> = {
+    hint: OTHER_RUNTIME_HINT,
+  },
 ): TaskAdditions {
   return {
-    unavailable: [
-      {
-        container,
-        name: endpoint.host,
-        reason,
-        hint,
-        isRemote: true,
-        ...(isUnstarted && { isUnstarted }),
-      },
-    ],
+    unavailable: [{ container, name: endpoint.host, reason, isRemote: true, ...details }],
     assumed: [`${endpoint.host} does not answer locally: ${reason}`],
   };
 }

@@ -35,7 +35,7 @@ import {
 import { createPortChooser } from './local-port.ts';
 import { listLoginDatabases } from './login-databases.ts';
 import { type DataReference, listDataReferences } from './references.ts';
-import { findConfiguredImage } from './server-images.ts';
+import { describeFailedStart, findConfiguredImage } from './server-images.ts';
 import { describeServer } from './servers.ts';
 import { listMissingSetup } from './setup.ts';
 import { listTrustFiles } from './start-server.ts';
@@ -74,7 +74,7 @@ export function createDatabaseService(context: BackingContext): WarmingService {
     if (needsPassword && credentials.password === undefined && volume.image === undefined) {
       const hint =
         'Pass an external secret with --secrets-file. For a NoEcho parameter of another stack, pass the same value to a NoEcho parameter of this one.';
-      return describeUnavailable(reference, `the password of ${volume.name} is unknown`, hint);
+      return describeUnavailable(reference, `the password of ${volume.name} is unknown`, { hint });
     }
     const official = selectImage(reference.endpoint, server, volume);
     const configured = findConfiguredImage(context, official, volume);
@@ -111,8 +111,8 @@ export function createDatabaseService(context: BackingContext): WarmingService {
       };
     } catch (error) {
       if (!(error instanceof BackingError)) throw error;
-      const hint = `Pull ${image}, or replace it with --image ${official}=<image>.`;
-      return describeUnavailable(reference, error.message, error.hint ?? hint, true);
+      const failure = describeFailedStart(context, { stock: official, image }, error, volume);
+      return describeUnavailable(reference, failure.reason, failure);
     }
   };
 

@@ -23,7 +23,7 @@ import type { DataServer } from './data-server.ts';
 import { createServerLauncher, untilAborted } from './launcher.ts';
 import { listLoginDatabases } from './login-databases.ts';
 import { createMailProvider, toRelayKey } from './mail.ts';
-import { findConfiguredImage } from './server-images.ts';
+import { describeFailedStart, findConfiguredImage } from './server-images.ts';
 
 export function createTestServerService(context: BackingContext): BackingService {
   const launch = createServerLauncher(context);
@@ -60,12 +60,8 @@ export function createTestServerService(context: BackingContext): BackingService
       };
     } catch (error) {
       if (!(error instanceof BackingError)) throw error;
-      const hint = error.hint ?? `Pull ${image}, or replace it with --image ${stock}=<image>.`;
-      return {
-        unavailable: [
-          { container, name: host, reason: error.message, hint, isRemote: true, isUnstarted: true },
-        ],
-      };
+      const failure = describeFailedStart(context, { stock, image }, error);
+      return { unavailable: [{ container, name: host, isRemote: true, ...failure }] };
     }
   };
   return {

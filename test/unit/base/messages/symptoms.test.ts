@@ -66,6 +66,16 @@ const LINES: Record<keyof typeof SYMPTOMS, readonly string[]> = {
     "Error: Access denied for user 'app'@'10.0.1.5' (using password: YES)",
     'ReplyError: WRONGPASS invalid username-password pair or user is disabled.',
   ],
+  'unreadable-address': [
+    'java.sql.SQLException: No suitable driver found for postgres://db/shop',
+    "sqlalchemy.exc.NoSuchModuleError: Can't load plugin: sqlalchemy.dialects:postgres",
+    'MongoParseError: Invalid scheme, expected connection string to start with "mongodb://"',
+  ],
+  'unknown-database': [
+    'FATAL:  database "shop" does not exist',
+    "java.sql.SQLSyntaxErrorException: Incorrect database name ''",
+    "Error: Unknown database 'shop'",
+  ],
   'missing-table': [
     'django.db.utils.ProgrammingError: relation "auth_user" does not exist',
     'QueryFailedError: relation "orders" does not exist',
