@@ -53,6 +53,7 @@ export interface GroupChange {
   readonly head: readonly StackTarget[];
   readonly hasApp: boolean;
   readonly ancestors: Ancestors;
+  readonly history: SharedHistory;
   /** Set if no update to the base is in doubt. */
   readonly keepsBase: boolean;
   note(text: string): void;
@@ -76,8 +77,14 @@ interface Replay {
   readonly deployed: GroupBase;
   /** The stacks that lack the latest version. */
   readonly failed: readonly FailedUpdate[];
-  /** Those of the last update. */
-  readonly outcomes: readonly Outcome[];
+  /** Those of the last update, if it had the same stacks as the change. */
+  readonly outcomes?: readonly Outcome[];
+}
+
+/** What the readings of one group share. */
+export interface SharedHistory {
+  /** The replay of all listed commits, for a change that is not blocked. */
+  replay?: Promise<Replay | 'interrupted' | undefined>;
 }
 
 /** A reason to believe that an update to the base has failed, and that the result depends on it. */
@@ -85,30 +92,62 @@ interface Doubt {
   readonly commits: readonly string[];
   /** Set if the change undoes these commits, which shows that even an uncertain fault was real. */
   readonly isRevert?: true;
+  /** Set if the commits have been replayed. */
+  readonly replay?: SharedHistory['replay'];
   /** Returns the failed updates that still count, given the result from the versions before them. */
   confirm(result: ResultDocument, failed: readonly FailedUpdate[]): readonly FailedUpdate[];
 }
 
 type Suspicion = Promise<Doubt | 'interrupted' | undefined>;
+type Suspector = (attempt: Attempt, change: GroupChange) => Suspicion;
+
+/** An update, and the work that only matters if its result is reported. */
+export interface OpenUpdate {
+  readonly outcome: Outcome;
+  /** Adds what failed updates have yet to delete. Returns undefined if the outcome stands. */
+  complete?(): Promise<Outcome | undefined>;
+}
 
 /** Updates what is deployed, as far as the history shows. The history is read only in doubt. */
-export async function updateDeployed(change: GroupChange): Promise<Outcome> {
-  const { ancestors, target, hasApp } = change;
+export async function updateDeployed(change: GroupChange): Promise<OpenUpdate> {
   const attempt = await updateValidBase(change);
   const { outcome } = attempt;
   const { result, interrupted } = outcome;
-  const isBlocked = result.diagnosis.some(isNewFault) && attempt.base.stacks.length > 0;
-  if (interrupted) return outcome;
-  const doubts = isBlocked
-    ? [suspectRevert, suspectRollback]
-    : [result.base?.createdInstead ? suspectRevert : suspectPendingLoss];
-  for (const suspect of change.keepsBase ? [] : doubts) {
+  if (interrupted) return { outcome };
+  if (result.diagnosis.some(isNewFault) && attempt.base.stacks.length > 0)
+    return { outcome: await updateBlocked(attempt, change) };
+  if (result.base?.createdInstead)
+    return { outcome: (await updateIfInDoubt(attempt, [suspectRevert], change)) ?? outcome };
+  const mayRepair =
+    result.diagnosis.some(isBaseNote) && result.stacks.some(({ changes }) => changes > 0);
+  return {
+    outcome,
+    ...(mayRepair && { complete: () => updateIfInDoubt(attempt, [suspectPendingLoss], change) }),
+  };
+}
+
+/** Returns undefined if the base stands. */
+async function updateIfInDoubt(
+  attempt: Attempt,
+  suspectors: readonly Suspector[],
+  change: GroupChange,
+): Promise<Outcome | undefined> {
+  for (const suspect of change.keepsBase ? [] : suspectors) {
     const doubt = await suspect(attempt, change);
-    if (doubt === 'interrupted') return { ...outcome, interrupted: true };
+    if (doubt === 'interrupted') return { ...attempt.outcome, interrupted: true };
     const earlier = doubt && (await updateAfterReplay(attempt, doubt, change));
     if (earlier) return earlier;
   }
-  if (!isBlocked || ancestors.listReverted(hasApp).length > 0) return outcome;
+  return undefined;
+}
+
+async function updateBlocked(attempt: Attempt, change: GroupChange): Promise<Outcome> {
+  const { ancestors, target, hasApp } = change;
+  const { outcome } = attempt;
+  const { result, interrupted } = outcome;
+  const earlier = await updateIfInDoubt(attempt, [suspectRevert, suspectRollback], change);
+  if (earlier) return earlier;
+  if (ancestors.listReverted(hasApp).length > 0) return outcome;
   if (!ancestors.isCut()) return (await createRepairedStacks(attempt, change)) ?? outcome;
   const assumption = `The base ${target} is deployed. This shallow clone cannot show whether the change reverts an update that failed`;
   change.note(
@@ -119,18 +158,25 @@ export async function updateDeployed(change: GroupChange): Promise<Outcome> {
 
 /** A failed update has not yet deleted or replaced anything. Its repair does, or fails for another of its faults. */
 async function suspectPendingLoss({ outcome }: Attempt, change: GroupChange): Suspicion {
-  const { diagnosis, stacks } = outcome.result;
-  const faults = diagnosis.filter(isBaseNote);
-  const isChanged = faults.length > 0 && stacks.some(({ changes }) => changes > 0);
-  const commits = isChanged ? change.ancestors.list(change.hasApp) : [];
+  const { history, ancestors, hasApp, head } = change;
+  const commits = ancestors.list(hasApp);
   if (commits.length === 0) return undefined;
-  const created = await change.replay({ stacks: [], unreadable: [] }, change.head);
-  if (created.interrupted) return 'interrupted';
-  const remains = ({ code, logicalId }: FindingResult): boolean =>
-    created.result.diagnosis.some((one) => one.code === code && one.logicalId === logicalId);
-  if (faults.every(remains)) return undefined;
+  let replay = history.replay;
+  if (replay === undefined) {
+    const created = await change.replay({ stacks: [], unreadable: [] }, head);
+    if (created.interrupted) return 'interrupted';
+    const remains = ({ code, logicalId }: FindingResult): boolean =>
+      created.result.diagnosis.some((one) => one.code === code && one.logicalId === logicalId);
+    if (outcome.result.diagnosis.filter(isBaseNote).every(remains)) return undefined;
+    replay = replayCommits({ commits }, change);
+    history.replay = replay.then((one) =>
+      typeof one === 'object' ? { deployed: one.deployed, failed: one.failed } : one,
+    );
+    await history.replay;
+  }
   return {
     commits,
+    replay,
     confirm({ diagnosis: found }, failed) {
       const losesData = found.some((one) => isNewFault(one) && one.code === 'DATA-LOSS');
       const errors = found.filter(({ severity }) => severity === 'error');
@@ -243,9 +289,7 @@ async function updateValidAncestor(
       createAncestorWarning(one.stackName, invalid, target, commit),
     );
     const mixed = mixBases(base, older, listNames(invalid), head);
-    const replay = (to: readonly StackTarget[]) => change.replay(mixed, to);
-    const listUpdates = async () =>
-      selectInheritedFaults(await deployEachStack(base.stacks, replay), outcome);
+    const listUpdates = async () => selectInheritedFaults(await replayBase(mixed, change), outcome);
     const attempt = await change.update({ base: mixed, warnings, listUpdates }, true);
     if (attempt.outcome.interrupted || attempt.invalid.length === 0) return { ...attempt, commit };
     ancestors.unusable.add(key);
@@ -284,7 +328,7 @@ async function updateAfterReplay(
   doubt: Doubt,
   change: GroupChange,
 ): Promise<Outcome | undefined> {
-  const replayed = await replayCommits(doubt, change);
+  const replayed = await (doubt.replay ?? replayCommits(doubt, change));
   if (replayed === 'interrupted') return { ...attempt.outcome, interrupted: true };
   if (replayed === undefined) return undefined;
   let failed: readonly FailedUpdate[] = replayed.failed.filter((one) =>
@@ -337,8 +381,9 @@ function isOldest(
 async function updateBefore(
   { base, warnings: others, outcome }: Attempt,
   { deployed, failed, outcomes }: Replay,
-  { head, target, update }: GroupChange,
+  change: GroupChange,
 ): Promise<Outcome> {
+  const { head, target, update } = change;
   const names = listNames(failed);
   const warnings = [
     ...others.filter(({ stackName }) => !names.includes(stackName)),
@@ -346,9 +391,14 @@ async function updateBefore(
       stackNames.map((name) => createAncestorWarning(name, failed, target, commit)),
     ),
   ];
-  const listUpdates = async () => selectInheritedFaults(outcomes, outcome);
   const mixed = mixBases(base, deployed, names, head);
+  const listUpdates = async () =>
+    selectInheritedFaults(outcomes ?? (await replayBase(mixed, change)), outcome);
   return (await update({ base: mixed, warnings, listUpdates })).outcome;
+}
+
+function replayBase(from: GroupBase, change: GroupChange): Promise<readonly Outcome[]> {
+  return deployEachStack(change.base.stacks, (to) => change.replay(from, to));
 }
 
 /** Updates the earliest commit to each later one, and then to the base. A failed stack rolls back. */

@@ -7,10 +7,53 @@ import type { OpenedEnvironment } from '../open/open-environment.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
 import { readsFiles } from '../select/environment-inputs.ts';
 import type { GroupContext } from './attached-faults.ts';
-import { type GroupRun, runWithGuesses } from './guessed-links.ts';
+import type { OpenUpdate } from './earlier-base.ts';
+import { type GroupRun, isInterrupted, runWithGuesses } from './guessed-links.ts';
+import type { Stacks } from './reading-runs.ts';
+import { type GroupDeployer, runGroup } from './run-group.ts';
 import type { Route } from './select-route.ts';
-/** @param stacks - Those of the group that are simulated */
+
+/**
+ * Replays earlier commits once, for the reading that suits the base. If they show that other versions
+ * are deployed, the reading is chosen again.
+ *
+ * @param stacks - Those of the group that are simulated
+ */
 export async function runAsDeployed(
+  group: StackGroup,
+  stacks: StackGroup['stacks'],
+  route: Route,
+  opened: OpenedEnvironment,
+): Promise<GroupRun> {
+  const open = route.createOpener?.();
+  const choose = (deploy: GroupDeployer): Promise<GroupRun> =>
+    chooseReading(group, stacks, { ...route, deploy }, opened);
+  if (open === undefined) return choose(route.deploy);
+  const updates: { readonly stacks: Stacks; readonly update: OpenUpdate }[] = [];
+  const openOnce = async (own: Stacks): Promise<OpenUpdate> => {
+    const known = updates.find(
+      ({ stacks: all }) => all.length === own.length && all.every((one, at) => one === own[at]),
+    );
+    const update = known?.update ?? (await open(own));
+    updates.push({ stacks: own, update });
+    return update;
+  };
+  const run = await choose(async (own) => (await openOnce(own)).outcome);
+  if (isInterrupted(run.outcomes) || updates.every(({ update }) => !update.complete)) return run;
+  let isChanged = false;
+  const finish = memoize(async ({ outcome, complete }: OpenUpdate) => {
+    const completed = await complete?.();
+    isChanged ||= completed !== undefined;
+    return completed ?? outcome;
+  });
+  const deployFully: GroupDeployer = async (own) => finish(await openOnce(own));
+  // The history of a stack of which only the attachments are left needs its whole template.
+  const isPartial = run.stacks.some(({ faultyResources }) => faultyResources);
+  if (!isPartial) await runGroup(run.stacks, deployFully);
+  return isPartial || isChanged ? choose(deployFully) : run;
+}
+
+async function chooseReading(
   group: StackGroup,
   stacks: StackGroup['stacks'],
   { deploy, updater }: Route,

@@ -30,7 +30,13 @@ import type { MissingAccess, PartialResult } from '../open/unchecked.ts';
 import { describeStack, readsFiles } from '../select/environment-inputs.ts';
 import type { Ancestors } from './ancestors.ts';
 import { keepAttachments } from './attachments-only.ts';
-import { type Attempt, type DeployedVersions, updateDeployed } from './earlier-base.ts';
+import {
+  type Attempt,
+  type DeployedVersions,
+  type OpenUpdate,
+  type SharedHistory,
+  updateDeployed,
+} from './earlier-base.ts';
 import { locateRemovedResources } from './removed-resources.ts';
 import { markRun } from './results/mark-run.ts';
 import { reuseUpdate } from './reuse-outcomes.ts';
@@ -55,6 +61,8 @@ export interface UpdatedStacks {
 
 export interface GroupUpdater {
   readonly deploy: GroupDeployer;
+  /** Like `deploy`, for the readings of one group. They share what its history shows. */
+  createOpener?(): (stacks: readonly StackTarget[]) => Promise<OpenUpdate>;
   /** Returns the latest update of a stack that has the most other stacks. Only set before starts. */
   findUpdate(stack: StackTarget): UpdatedStacks | undefined;
   /** Like `deploy`, for other versions of a group's stacks and with other options. */
@@ -85,6 +93,7 @@ interface GroupUpdate {
   readonly head: readonly StackTarget[];
   readonly options: ResolvedDeploy;
   readonly isReplay?: boolean;
+  readonly history: SharedHistory;
   /** Receives the versions with which each stack's services start. */
   readonly updates: Map<StackTarget, UpdatedStacks>;
 }
@@ -101,12 +110,14 @@ export async function createGroupUpdater(
   const getBase = (group: StackGroup | undefined): GroupBase =>
     (group && bases.groups.get(group)) ?? NO_BASE;
   const updates = new Map<StackTarget, UpdatedStacks>();
-  const update = (
+  const open = (
     group: StackGroup | undefined,
     head: readonly StackTarget[],
     options: ResolvedDeploy,
-  ): Promise<Outcome> =>
+    history: SharedHistory = {},
+  ): Promise<OpenUpdate> =>
     updateGroup({
+      history,
       workspace,
       change,
       inputs,
@@ -116,7 +127,15 @@ export async function createGroupUpdater(
       options,
       updates,
     });
+  const update = async (...inputs: Parameters<typeof open>): Promise<Outcome> => {
+    const { outcome, complete } = await open(...inputs);
+    return (await complete?.()) ?? outcome;
+  };
   return {
+    createOpener() {
+      const history: SharedHistory = {};
+      return (stacks) => open(findGroup(groups, stacks), stacks, shared, history);
+    },
     getBaseStacks: (group) => getBase(group).stacks,
     findUpdate: (stack) => updates.get(stack),
     update,
@@ -135,18 +154,23 @@ export async function createGroupUpdater(
   };
 }
 
-async function updateGroup(update: GroupUpdate): Promise<Outcome> {
+async function updateGroup(update: GroupUpdate): Promise<OpenUpdate> {
   const { change, group, named, options } = update;
   // A base that lacks access is not invalid, so no ancestor can stand for it.
-  const outcome =
+  const { outcome, complete }: OpenUpdate =
     group && options.onlyNew && !named.access?.isCause
       ? await updateFromHistory(update, group)
-      : (await updateFrom({ base: named, warnings: [] }, update)).outcome;
-  return explainAccess(outcome, change.base.revision.name, named.access);
+      : await updateFrom({ base: named, warnings: [] }, update);
+  const explain = (one: Outcome): Outcome =>
+    explainAccess(one, change.base.revision.name, named.access);
+  return {
+    outcome: explain(outcome),
+    ...(complete && { complete: () => complete().then((one) => one && explain(one)) }),
+  };
 }
 
 /** Updates the named base, or the ancestor that is deployed in its place. */
-function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<Outcome> {
+function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<OpenUpdate> {
   const { change, inputs, named, head, options } = update;
   return updateDeployed({
     target: change.base.revision.name,
@@ -154,6 +178,7 @@ function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<Outc
     head,
     hasApp: group.app !== undefined,
     ancestors: change.earlier,
+    history: update.history,
     keepsBase: change.request.keepsBase === true,
     note: (text) => options.note?.(text),
     selectReached: (from, to) =>
