@@ -6,7 +6,8 @@ import { type Finding, identifyProblem, isErrorFinding } from '../../base/findin
 import { parseTemplate } from '../../input/template/index.ts';
 import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import { type DeployContext, resolveTarget } from '../planning/plan-stacks.ts';
-import { type PredictedRun, predictDeploy } from '../prediction/predict.ts';
+import type { PredictedRun } from '../prediction/predict.ts';
+import { createTrialRunner, type TrialRunner } from '../prediction/trial-runner.ts';
 import { selectTrialStacks, type TrialBaseline } from '../prediction/trial-stacks.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import type { Transaction } from '../workspace/transaction.ts';
@@ -29,6 +30,7 @@ interface FailedStack {
 
 interface Baseline extends TrialBaseline {
   readonly stable: readonly StackTarget[];
+  readonly run: TrialRunner;
   /** The trials of changes to other stacks' templates, which several stacks can propose. */
   readonly runs: Map<string, Promise<PredictedRun>>;
 }
@@ -50,6 +52,7 @@ export async function addFixesToStacks(
     targets,
     results: done.map(({ result }) => result),
     stable: done.filter(isStableEverywhere).flatMap((one) => findTarget(one) ?? []),
+    run: createTrialRunner(context, before, targets),
     runs: new Map(),
   };
   if (done.every(isStableEverywhere)) return addWarningFixes(context, baseline, done);
@@ -122,7 +125,7 @@ async function addWarningFixes(
       findings.filter(({ code }) => code === warning.code).length;
     const listStacks = (changed: StackTarget) => replaceTarget(targets, target, changed);
     const run = async (changed: StackTarget): Promise<PredictedRun> => {
-      const trial = await deployChange(context, baseline, [target, changed], 'aws');
+      const trial = await deployChange(baseline, [target, changed], 'aws');
       const { results, findings, affected } = trial;
       // The other stacks keep their warnings, even those that the trial does not show.
       const kept = done.flatMap((one) => (affected.has(one.result.stackName) ? [] : one.findings));
@@ -169,7 +172,8 @@ export function addVerifiedFix(
   before: Transaction,
   { targets, ...failed }: FailedStack,
 ): Promise<readonly Finding[]> {
-  const baseline = { before, targets, results: [], stable: [], runs: new Map() };
+  const run = createTrialRunner(context, before, targets);
+  const baseline = { before, targets, results: [], stable: [], run, runs: new Map() };
   return searchStack(context, baseline, failed, ATTEMPTS_MAX);
 }
 
@@ -185,7 +189,7 @@ function searchStack(
   const listStacks = (changed: StackTarget) => replaceTarget(targets, target, changed);
   const runWith = async (changed: StackTarget): Promise<TrialRun> => {
     const run = async (preset: Timing): Promise<TrialRun> => {
-      const trial = await deployChange(context, baseline, [target, changed], preset);
+      const trial = await deployChange(baseline, [target, changed], preset);
       const harm = stable
         .map((one) => filterByStack(one, trial))
         .filter(({ results }) => results.some(({ verdict }) => verdict !== 'stable'))
@@ -204,12 +208,11 @@ function searchStack(
 
 /** Deploys the stacks that a change affects, with their dependencies. */
 async function deployChange(
-  context: DeployContext,
   baseline: Baseline,
   [target, changed]: readonly [StackTarget, StackTarget],
   timing: Timing,
 ): Promise<PredictedRun & { readonly affected: ReadonlySet<string> }> {
-  const { before, targets, runs } = baseline;
+  const { targets, runs } = baseline;
   const stacks = replaceTarget(targets, target, changed);
   const isOtherFile = changed.files !== target.files;
   const subjects = targets
@@ -223,7 +226,7 @@ async function deployChange(
   const { affected, simulated } = selectTrialStacks(baseline, subjects, stacks);
   const inputs = simulated.map(({ stackName, parameters }) => [stackName, parameters]);
   const key = isOtherFile ? JSON.stringify([timing, changed.files.changed, inputs]) : '';
-  const run = runs.get(key) ?? predictDeploy(context, before, simulated, timing);
+  const run = runs.get(key) ?? baseline.run(simulated, timing);
   if (isOtherFile) runs.set(key, run);
   return { ...(await run), affected };
 }

@@ -83,7 +83,7 @@ function planOrder(context: DeployContext, targets: readonly StackTarget[]): rea
   return 'rejection' in plan ? [] : plan.all;
 }
 
-function toPredictedRun(
+export function toPredictedRun(
   { worlds }: Transaction,
   done: readonly (StackOutcome | OperationOutcome)[],
 ): PredictedRun {

@@ -18,6 +18,7 @@ import {
   toPlanArguments,
 } from '../../deploy/planning/plan-stacks.ts';
 import { type PredictedRun, predictDeploy } from '../../deploy/prediction/predict.ts';
+import type { TrialRunner } from '../../deploy/prediction/trial-runner.ts';
 import type { TrialBaseline } from '../../deploy/prediction/trial-stacks.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import {
@@ -59,6 +60,10 @@ export async function planWithPlaceholders(
     return { targets: initial, plan, findings: [] };
   // A copy of a stack that has containers cannot run before they have been observed.
   const hasContainers = initial.some((target) => isRealTime(getSession(context, target).world));
+  const request = { ...context.request, runFunctions: false };
+  const trial = { ...context, request, inspectsOnlyFailures: true };
+  const tx = needsPrediction || hasContainers ? context.tx : omitWaivers(context.tx);
+  let runTrial: TrialRunner | undefined;
   const judge = async (
     targets: readonly StackTarget[],
     plan: Plan,
@@ -67,17 +72,14 @@ export async function planWithPlaceholders(
     await receiveAbort();
     if ('rejection' in plan) return { targets, plan, findings: plan.rejection.findings };
     if (hasContainers) return { targets, plan, findings: plan.all.flatMap(lintPlannedStack) };
-    const request = { ...context.request, runFunctions: false };
-    const trial = { ...context, request, inspectsOnlyFailures: true };
-    const tx = needsPrediction ? context.tx : omitWaivers(context.tx);
-    const predict = (stacks: readonly StackTarget[]) =>
-      predictDeploy(
-        trial,
-        tx,
-        stacks,
-        'aws',
-        plan.all.filter((_, at) => stacks.some((one) => one === targets[at])),
-      );
+    const predict = async (stacks: readonly StackTarget[]): Promise<PredictedRun> => {
+      const plans = plan.all.filter((_, at) => stacks.some((one) => one === targets[at]));
+      // An attempt with all stacks can become the prediction, whose findings involve each of them.
+      if (targets.length === initial.length) return predictDeploy(trial, tx, stacks, 'aws', plans);
+      const { createTrialRunner } = await import('../../deploy/prediction/trial-runner.ts');
+      runTrial ??= createTrialRunner(trial, tx, initial);
+      return runTrial(stacks, 'aws', plans);
+    };
     const prediction =
       earlier && targets.length === initial.length
         ? await revisePrediction({ ...earlier, before: tx, targets: initial }, targets, predict)
