@@ -48,6 +48,33 @@ export function selectAffectedStacks<Target extends LinkedTarget>(
   return { affected, simulated: stacks.filter(({ stackName }) => needed.has(stackName)) };
 }
 
+/** Like `selectAffectedStacks`, with the links of several earlier versions. */
+export function selectAcrossVersions<Target extends LinkedTarget>(
+  stacks: readonly Target[],
+  changed: readonly string[],
+  versions: readonly (readonly LinkedTarget[])[],
+): AffectedStacks<Target> {
+  const all = versions.map((before) => selectAffectedStacks(stacks, changed, before));
+  return {
+    affected: new Set(all.flatMap(({ affected }) => [...affected])),
+    simulated: stacks.filter((one) => all.some(({ simulated }) => simulated.includes(one))),
+  };
+}
+
+/** Whether the result of any of the stacks can depend on one of the named deployed stacks. */
+export function mayObserve(
+  stacks: readonly LinkedTarget[],
+  deployed: readonly LinkedTarget[],
+  names: readonly string[],
+): boolean {
+  if (names.length === 0) return false;
+  const [next, old] = [readNodes(stacks), readNodes(deployed)];
+  if (!next || !old) return true;
+  const own = new Set(stacks.map(({ stackName }) => stackName));
+  const needed = expand(own, [...next, ...old], observes);
+  return names.some((name) => needed.has(name));
+}
+
 /** Names the stacks whose inputs can differ. An unknown effect is no link. */
 export function listReachedStacks(
   stacks: readonly LinkedTarget[],

@@ -1,6 +1,6 @@
 import { findStack } from '../../cloudformation/engine/index.ts';
 import type { StackResult } from '../../output/result/index.ts';
-import { selectAffectedStacks } from '../planning/affected-stacks.ts';
+import { selectAcrossVersions, selectAffectedStacks } from '../planning/affected-stacks.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import type { Transaction } from '../workspace/transaction.ts';
 
@@ -13,8 +13,8 @@ export interface TrialBaseline {
 }
 
 /**
- * Selects the stacks of a trial. Every update is repeated, because an omitted stack would keep its
- * old resources.
+ * Selects the stacks of a trial. An omitted stack keeps its old resources, so every update is repeated
+ * unless the deployed templates show that it does not matter.
  *
  * @param subjects - The names of the stacks that the trial is about
  * @param stacks - All stacks, as the trial deploys them
@@ -30,6 +30,10 @@ export function selectTrialStacks(
       .flatMap(({ engine }) => findStack(engine, place, stackName) ?? [])
       .some(({ stackId }) => !unchanged.some((result) => result.stackId === stackId)),
   );
+  if (updated.length > 0 && updated.every(({ deployedAs }) => deployedAs)) {
+    const deployed = targets.flatMap(({ deployedAs }) => deployedAs ?? []);
+    return selectAcrossVersions(stacks, subjects, [targets, deployed]);
+  }
   const names = [...subjects, ...updated.map(({ stackName }) => stackName)];
   return selectAffectedStacks(stacks, names, targets);
 }

@@ -116,6 +116,8 @@ export interface StackTarget {
   readonly continuesPastErrors?: boolean;
   /** In a base, the name under which the change creates a second stack from the template. */
   readonly renamedTo?: string;
+  /** Its version in the base that it updates. */
+  readonly deployedAs?: StackTarget | undefined;
   readonly importers?: StackSettings['importers'];
   readonly builds?: ImageBuilds;
   readonly imageAssets?: { readonly [tag: string]: ImageAsset & BuildPrerequisites };

@@ -24,7 +24,7 @@ import { applyDrift } from '../../deploy/seeding/apply-drift.ts';
 import { fillDeferredReferences } from '../../deploy/seeding/deferred-references.ts';
 import { listRefutedFaults } from '../../deploy/seeding/running-tasks.ts';
 import { omitGivenImages } from '../../deploy/targets/base-images.ts';
-import { omitBaseParameters } from '../../deploy/targets/base-targets.ts';
+import { isSameStack, omitBaseParameters } from '../../deploy/targets/base-targets.ts';
 import type { LocalProject } from '../../deploy/targets/open-app.ts';
 import type { Targets } from '../../deploy/targets/targets.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
@@ -138,7 +138,9 @@ async function deployVersion(
   // A trial edits the files that a new version reads.
   if (!cacheOwner || usesContainers(request) || given.some((stack) => head.stacks.includes(stack)))
     return { workspace, outcome: await run() };
-  const key = `base ${identifySimulation(request, [stacks], { scenario })}`;
+  // The request names the stacks of the new version.
+  const options = { ...request, stacks: [], stackName: '' };
+  const key = `base ${identifySimulation(options, [stacks], { scenario })}`;
   const isDeployed = request.purpose?.kind === 'deployed-base';
   const containers = isDeployed ? request.agreements?.deployed : undefined;
   const known = findCached<ReusableBase>(key, undefined, cacheOwner);
@@ -150,7 +152,7 @@ async function deployVersion(
     };
   }
   // A base has the same placeholders whether it is deployed or examined.
-  const { purpose, ...either } = request;
+  const { purpose, ...either } = options;
   const inputsKey = identifySimulation({ ...either, predict: true }, [stacks], { scenario });
   const outcome = await run(
     reuseWork(`placeholders ${inputsKey}`, (): PlaceholderMemory => ({}), cacheOwner),
@@ -162,7 +164,7 @@ async function deployVersion(
 }
 
 export async function updateAccount(
-  { workspace }: BaseAccount,
+  { workspace, stacks: deployed }: BaseAccount,
   { head, base, request, deploy }: Comparison,
 ): Promise<Update> {
   const waived = await finishBase(workspace, request, base.scenario !== undefined, head.scenario);
@@ -174,7 +176,10 @@ export async function updateAccount(
   const { result, interrupted } = await deploy(workspace, request, {
     ...head,
     onChangedValue,
-    stacks: head.stacks.map((stack) => omitBaseParameters(stack, base.stacks)),
+    stacks: head.stacks.map((stack) => ({
+      ...omitBaseParameters(stack, base.stacks),
+      deployedAs: deployed.find((old) => isSameStack(old, stack)),
+    })),
   });
   const assumptions = [...waived.assumptions, ...result.assumptions];
   return {

@@ -7,6 +7,7 @@ export { listNames, listWithDependencies, omitInvalid } from './deploy-base.ts';
 export {
   deployEachStack,
   describeAssumedStack,
+  joinResults,
   lacksRuntime,
   omitStacks,
 } from './deploy-each-stack.ts';

@@ -154,3 +154,31 @@ test('a sound stack takes two operations, however many stacks the project has', 
     assert.equal(listLastOperations().length, 2 * (count + 1));
   }
 });
+
+test('a search for placeholders creates the stacks before its own once, however many values it tries', (t) => {
+  const count = (wrong: readonly string[]) => {
+    const Mode = { Type: 'String', AllowedValues: [...wrong, 'awsvpc'] };
+    const own = { ...OPEN_MODE, sections: { Parameters: { Mode } } };
+    const files = generateLinkedServices(2, (index) => (index === 0 ? own : undefined));
+    assert.deepEqual(listNewCodes(checkProject(t, files).result), []);
+    return ['shared', 'web0'].map(countOperations);
+  };
+  const [shared, own] = count(['bridge']);
+  assert.deepEqual(count(['bridge', 'host', 'none']), [shared, own + 2]);
+});
+
+test('the search for a cause does not update a stack that its edit cannot reach', (t) => {
+  const count = (first: LinkedService) => {
+    const changes = [first, { image: 'ghcr.io/example/jobs:2' }];
+    const head = generateLinkedServices(2, (index) => changes[index]);
+    const { result } = checkPullRequest(t, generateLinkedServices(2), head);
+    const causes = result.diagnosis.filter(({ causedBy }) => causedBy?.length === 1);
+    return [causes.length, countOperations('web1')];
+  };
+  const [, passing] = count({ image: 'ghcr.io/example/web:2' });
+  const Logs = { Type: 'AWS::Logs::LogGroup', Properties: { LogGroupName: 'orders' } };
+  const [causes, blocked] = count({ resources: { Logs }, hangs: true });
+  assert.equal(causes, 1);
+  // The base of a blocked change is also examined, with both timings.
+  assert.ok(blocked <= passing + 2, `${blocked} operations, and ${passing} for a passing change`);
+});

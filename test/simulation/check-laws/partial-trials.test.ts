@@ -1,5 +1,6 @@
 // @slow
 import assert from 'node:assert/strict';
+import { basename } from 'node:path';
 import { test } from 'node:test';
 import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { listLastOperations } from '../../support/command.ts';
@@ -55,6 +56,7 @@ function summarize({ stacks, diagnosis }: ResultDocument) {
         one.code,
         one.severity,
         one.logicalId,
+        one.causedBy?.map(({ file, line }) => `${basename(file)}:${line}`),
         one.fix?.patch,
         one.suggestedFix?.patch,
       ])
@@ -62,7 +64,7 @@ function summarize({ stacks, diagnosis }: ResultDocument) {
   };
 }
 
-test('trials of the affected stacks give the same findings and fixes as trials of all stacks', (t) => {
+test('trials of the affected stacks give the same findings, causes and fixes as trials of all stacks', (t) => {
   forEachSeed(Math.ceil(SEEDS / 100), (seed) => {
     const { one, some } = createChooser(seed);
     const [faulty, rival, other] = some([0, 1, 2, 3], 3);
@@ -74,7 +76,7 @@ test('trials of the affected stacks give the same findings and fixes as trials o
     ]);
     const head = generateLinkedServices(4, (index) => services.get(index));
     const check = (prepare: (files: Files) => Files) =>
-      seed % 4 === 3
+      seed % 2 === 1
         ? checkPullRequest(t, prepare(generateLinkedServices(4)), prepare(head))
         : checkProject(t, toLinkedAssembly(prepare(head)));
     const partial = check((files) => files);

@@ -22,14 +22,13 @@ import {
   listChangedReads,
   type ReadLog,
   recordReads,
-  reuseWork,
   throwIfAborted,
 } from '../../../base/host/index.ts';
 import { getWallSeconds } from '../../../deploy/documents/result-document.ts';
 import type { CheckRequest, Outcome, ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
-import { type ComparedUpdate, identifySimulation, type Versions } from '../../stacks/index.ts';
+import { identifySimulation } from '../../stacks/index.ts';
 
 export type ReusingRequest = ResolvedDeploy & Pick<CheckRequest, 'reusesStacks'>;
 
@@ -141,43 +140,4 @@ export function listStackKeys({
 }: SimulationInputs): readonly string[] {
   const alone = { ...request, stacks: [], stackName: '' };
   return versions.flat().map((stack) => `stack ${identifySimulation(alone, [[stack]], others)}`);
-}
-
-interface KnownUpdate {
-  readonly value: ComparedUpdate;
-  readonly reads: ReadLog;
-}
-
-/** A trial takes an update from the same check if its edit reaches neither version, nor a file that the update has read. */
-export async function reuseUpdate(
-  request: ResolvedDeploy,
-  versions: Versions,
-  run: () => Promise<ComparedUpdate>,
-): Promise<ComparedUpdate> {
-  const { purpose, runtime, fromAws, checkImages, runFunctions } = request;
-  if (
-    runtime !== 'simulation' ||
-    fromAws ||
-    checkImages ||
-    runFunctions ||
-    !['check', 'control', 'trial'].includes(purpose?.kind ?? '')
-  )
-    return run();
-  const { head, base, undeployed, directories, cacheOwner, ...others } = versions;
-  // A control lacks only the notes and the fixes of a check.
-  const asControl =
-    purpose?.kind === 'check' ? { ...request, purpose: { kind: 'control' } as const } : request;
-  const key = identifySimulation(asControl, [base.stacks, head.stacks, undeployed?.stacks ?? []], {
-    ...others,
-    scenario: head.scenario,
-    warnings: undeployed?.warnings,
-    exports: head.stacks[0]?.projectExports,
-  });
-  const earlier = reuseWork(`update ${key}`, (): KnownUpdate[] => [], cacheOwner);
-  const known =
-    purpose?.kind !== 'check' && earlier.find(({ reads }) => listChangedReads(reads).length === 0);
-  if (known) return known.value;
-  const recorded = await recordReads(run);
-  if (!recorded.value.outcome.interrupted) earlier.push(recorded);
-  return recorded.value;
 }

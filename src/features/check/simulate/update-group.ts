@@ -39,7 +39,7 @@ import {
 } from './earlier-base.ts';
 import { locateRemovedResources } from './removed-resources.ts';
 import { markRun } from './results/mark-run.ts';
-import { reuseUpdate } from './reuse-outcomes.ts';
+import { reuseUpdate } from './reuse-updates.ts';
 import type { GroupDeployer } from './run-group.ts';
 
 export interface Change {
@@ -247,10 +247,18 @@ async function updateFrom(
     if (resolved.purpose?.kind === 'before-starts') recordUpdate(updates, updated);
     return deployOnce(account, resolved, inputs);
   };
-  const run = (): Promise<ComparedUpdate> =>
-    runEphemeral(workspace, request, (account, resolved) =>
-      updateBase(account, resolved, versions, deploy),
+  const run = (
+    old: readonly StackTarget[],
+    next: readonly StackTarget[],
+  ): Promise<ComparedUpdate> => {
+    const own = {
+      base: { ...versions.base, stacks: old },
+      head: { ...versions.head, stacks: next },
+    };
+    return runEphemeral(workspace, request, (account, resolved) =>
+      updateBase(account, resolved, { ...versions, ...own }, deploy),
     );
+  };
   const { outcome, invalid } = await reuseUpdate(request, versions, run);
   return { ...deployed, invalid, outcome: locateRemovedResources(outcome, head) };
 }
