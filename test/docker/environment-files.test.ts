@@ -55,6 +55,8 @@ test('a container gets the files that its stack uploads, without what could reac
     /DATABASE_URL, REDIS_PASSWORD, AWS_SECRET_ACCESS_KEY/,
   );
 
+  assert.match(JSON.stringify((await deploy(sound, { GIVEN: 'option' })).result), /WITHHELD/);
+
   await deploy(sound, { GIVEN: 'option', DATABASE_URL: 'sqlite:///test' });
   assert.match(await readEnvironment(), /DATABASE_URL=sqlite/);
 
@@ -127,4 +129,17 @@ test('a short value that a container or a test prints alone is neither shown nor
   assert.match(runs[3].stdout, /Error: "\*+" has \*+ and \*+, which is true/);
   assert.match(runs[4].stdout, /which is true/);
   assert.doesNotMatch(text, new RegExp(`${TOKEN}|swordfish|q4711`));
+});
+
+test('a first run that rolls back names the variables that it has withheld', async (t) => {
+  const cli = createDockerCli(t);
+  cli.write(`asset.${ASSET}.env`, `AWS_SECRET_ACCESS_KEY=${TOKEN}`);
+  const container = `EnvironmentFiles: [{ Type: s3, Value: 'arn:aws:s3:::assets/${ASSET}.env' }]`;
+  cli.write('web.yml', buildTemplate(await image(t, 'exit 1'), { container }));
+  const { result } = await cli.json('deploy web.yml --runtime docker');
+  assert.equal(result.stacks[0].status, 'ROLLBACK_COMPLETE');
+  assert.match(
+    result.diagnosis.find(({ code }) => code === 'VARIABLE-WITHHELD')?.title ?? '',
+    /AWS_SECRET_ACCESS_KEY/,
+  );
 });

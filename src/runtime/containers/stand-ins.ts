@@ -31,6 +31,11 @@ export function recordStandIns(state: ContainerRuntimeState, task: ContainerTask
     ].map((one) => ({ ...one, ...(entryKey !== container && { entryKey }) }));
   });
   state.standIns = { ...state.standIns, [spec.owner]: all };
+  const omitted = Object.entries(local ?? {}).flatMap(([container, { key, omittedVariables }]) =>
+    omittedVariables ? { container, key, names: omittedVariables } : [],
+  );
+  if (omitted.length > 0 || state.omittedVariables?.[spec.owner])
+    state.omittedVariables = { ...state.omittedVariables, [spec.owner]: omitted };
 }
 
 /** Returns those that concern a container, one for each variable that leads to them. */

@@ -49,6 +49,14 @@ export interface ContainerRuntimeState extends ObservationState {
   interruptions?: { readonly [owner: string]: InterruptionStreak };
   /** What the latest task of each owner got in place of what it gets on AWS. */
   standIns?: { readonly [owner: string]: readonly TaskStandIn[] };
+  /** What the same tasks did not get from their environment files. */
+  omittedVariables?: {
+    readonly [owner: string]: readonly {
+      readonly container: string;
+      readonly key: string;
+      readonly names: readonly string[];
+    }[];
+  };
   loadBalancers?: readonly LocalLoadBalancer[];
   sites?: readonly LocalSite[];
   /** What the tasks of each service last asked the AWS emulator for in vain. */
