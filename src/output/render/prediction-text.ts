@@ -32,11 +32,20 @@ export function describeOutcomeOnAws(stack: StackResult): string | undefined {
   return [
     `On AWS: ${outcomes[verdict]}`,
     ...(verdict === 'stable' && ['failed', 'would-hang'].includes(stack.verdict)
-      ? ['this run failed with the shorter waits of local timing (--timing aws uses those of AWS)']
+      ? [explainLocalFailure(stack)]
       : []),
     ...(onAws.mayComplete ? ['may also complete while the service keeps restarting'] : []),
     ...pauses.map((one) => describePause(one, stack)),
   ].join('; ');
+}
+
+/** Says why a stack fails here, although its prediction completes. */
+function explainLocalFailure({ services }: StackResult): string {
+  return services.some(({ tasks }) =>
+    tasks.some(({ stopCode }) => stopCode === 'TaskFailedToStart'),
+  )
+    ? 'that holds only if its tasks get on AWS what they lacked here'
+    : 'this run failed with the shorter waits of local timing (--timing aws uses those of AWS)';
 }
 
 const PAUSE_ENDINGS: { readonly [Action in PredictedPause['onTimeout']]: string } = {

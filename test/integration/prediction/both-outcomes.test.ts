@@ -15,3 +15,17 @@ for (const [after, isOpen] of [
     assert.equal(describeOutcomeOnAws(stacks[0]).includes('may also complete'), isOpen);
   });
 }
+
+test('only a failure of tasks that have started is put down to local timing', async (t) => {
+  const { deploy, write } = createStackFolder(t);
+  const scenario = write('scenario.yml', { images: { '*': { exits: { after: '1s', code: 1 } } } });
+  const [stack] = (await deploy({ Resources: createServiceResources() }, { scenario })).stacks;
+  const describe = (stopCode: string) =>
+    describeOutcomeOnAws({
+      ...stack,
+      onAws: { ...stack.onAws, verdict: 'stable' },
+      services: stack.services.map((one) => ({ ...one, tasks: [{ ...one.tasks[0], stopCode }] })),
+    });
+  assert.match(describe('EssentialContainerExited'), /local timing/);
+  assert.match(describe('TaskFailedToStart'), /only if its tasks get/);
+});
