@@ -3,6 +3,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createWorkspace } from '../../../src/deploy/workspace/workspace.ts';
+import { runCheck } from '../../../src/features/check/run-check.ts';
+import { writeFiles } from '../../integration/check/sample-project.ts';
+import { createRepository, git } from '../../integration/check/sample-repository.ts';
 import {
   ATTACHMENTS,
   createResources,
@@ -228,4 +232,36 @@ test('a stack with an old fault cannot add what a change needs', async (t) => {
     [result.failsLikeBase, listNewCodes(result).includes('TASK-CANNOT-REACH')],
     [undefined, true],
   );
+});
+
+test('a repair replays the history once, whatever readings are tried', async (t) => {
+  const script = deployInOrder('platform', 'extras', 'web');
+  const generate = (version: number, isBroken: boolean, Old?: object) => {
+    const resources = {
+      ...createResources(),
+      ...(Old && { Old }),
+      Jobs: resource('SQS::Queue', { DelaySeconds: version }),
+    };
+    const files = splitIntoStacks(resources, { Ingress: 'extras', Old: 'extras', Jobs: 'web' });
+    const web = isBroken ? files['web.json'].replaceAll('3000', '3001') : files['web.json'];
+    return { ...files, ...script, 'web.json': web };
+  };
+  const countReplays = async (Old?: object) => {
+    const directory = createRepository(t, generate(1, false, Old));
+    writeFiles(directory, generate(2, true, Old));
+    git(directory, 'commit', '--quiet', '--all', '--message', 'Change the port');
+    writeFiles(directory, generate(2, false, Old));
+    const steps: string[] = [];
+    const { result } = await runCheck(createWorkspace(), {
+      directory,
+      base: 'HEAD',
+      onlyNew: true,
+      step: (text) => steps.push(text),
+    });
+    assert.deepEqual(listNewCodes(result), []);
+    return steps.filter((text) => text.includes('still deployed')).length;
+  };
+  const once = await countReplays();
+  assert.ok(once > 0);
+  assert.equal(await countReplays(OLD_FAULTS['a failing resource']), once);
 });
