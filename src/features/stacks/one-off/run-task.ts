@@ -111,14 +111,15 @@ async function restoreValues(
   readEntries: EntryReader,
 ): Promise<SensitiveValues> {
   const root = world.engine.stacks[stack.rootId ?? stack.stackId] ?? stack;
-  const { entriesSource, entriesDigest } = getContainerSettings(world, root);
+  const { entriesSource, entriesDigest, usesProject } = getContainerSettings(world, root);
   const project =
     entriesDigest === undefined ? undefined : entriesSource && (await readEntries(entriesSource));
   const request: ResolvedDeploy = {
     ...DEFAULTS.deploy,
     target: '',
     invent: hadPlaceholders(tx, root),
-    ...omitUndefined({ secretsFile, localContainers: project?.containers }),
+    // Without entries, a task gets no environment files either.
+    ...omitUndefined({ secretsFile, localContainers: project?.containers ?? (usesProject && {}) }),
     localSettings: project?.local?.settings,
   };
   const known = collectSensitiveValues(request, []);
