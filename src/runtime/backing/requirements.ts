@@ -113,7 +113,7 @@ function listFiles(
     container,
     name: 'its environment files',
     reason: omitted ? `it does not get ${omitted.join(', ')} from them` : 'they are in Amazon S3',
-    hint,
+    hint: omitted ? 'Give the container test values for them in overcast-cfn.yml.' : hint,
     setsVariables: true,
   } as const;
   return unread.includes('environmentFiles') ? [...mounts, files] : mounts;

@@ -1,7 +1,7 @@
 // Recognizes that a container fails on an address that the configuration gives it.
 
 import type { LocalProblem } from '../../aws/task-runtime/index.ts';
-import { quoteError } from '../../base/common/index.ts';
+import { computeDigest, quoteError } from '../../base/common/index.ts';
 import { showsSymptom } from '../../base/messages/index.ts';
 import type { AddressSetting, ContainerExit, ContainerTask } from './state.ts';
 
@@ -10,6 +10,11 @@ export function findRejectedAddress(lines: readonly string[]): string | undefine
   return lines.findLast((line) =>
     showsSymptom(line, 'unreadable-address', 'unknown-database', 'rejected-login'),
   );
+}
+
+/** @param path - Its keys, joined with dots */
+export function digestSetting(path: string, value: string): string {
+  return computeDigest('sha256', `${path}=${value}`);
 }
 
 export function nameAddressSettings(settings: readonly AddressSetting[]): string {

@@ -153,6 +153,7 @@ function lacksVariable(
   return listUnsetVariables(error).some((name) => !isSet(name) && !PROVIDED_VARIABLE.test(name));
 }
 
+const TRACE_LINES = 4;
 const ADDRESS_VARIABLE = /(^|_)(UR[LI]|DSN|ENDPOINT|CONNECTION_STRING)$/i;
 
 export function namesEmptyVariable(
@@ -162,7 +163,10 @@ export function namesEmptyVariable(
   const error = quoteError(output).join(' ');
   const isEmptyAddress = (name: string): boolean =>
     ADDRESS_VARIABLE.test(name) && SYMPTOMS['unreadable-address'].test(error);
-  return emptyVariables.some((name) => error.split(/\W+/).includes(name) || isEmptyAddress(name));
+  // An error about an empty text has the name only in the source that its trace quotes.
+  const told = /(^|\W)(''|"")(\W|$)/.test(error) ? output.slice(-TRACE_LINES).join(' ') : '';
+  const words = `${error} ${told}`.split(/\W+/);
+  return emptyVariables.some((name) => words.includes(name) || isEmptyAddress(name));
 }
 
 function usesPath(path: string, lines: readonly string[], definition?: ContainerSettings) {

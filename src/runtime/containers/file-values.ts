@@ -1,9 +1,17 @@
 // Keeps the values of an environment file out of a container's output.
 
+import querystring from 'node:querystring';
 import type { WorkloadSpec } from '../../aws/task-runtime/index.ts';
-import { escapeRegExp, isDistinctive, MASK } from '../../base/common/index.ts';
+import {
+  escapeRegExp,
+  isDistinctive,
+  MASK,
+  mapStrings,
+  parseObject,
+} from '../../base/common/index.ts';
 
 const REFERENCE = /^(?<file>arn:[\w-]+:s3:::.+)#(?<name>[^#]+)$/;
+const URL_PASSWORD = /:\/\/[^\s:/@]*:(\S+)@/;
 /** Values that any program prints for other reasons, and that tell nothing about a file. */
 const COMMON_SETTING =
   /^(.{0,2}|[-*.]*|true|false|yes|off|none|null|trace|debug|info|warn(ing)?|error|fatal|dev(elopment)?|test|staging|prod(uction)?|local(host)?|https?|json|utf-?8)$/is;
@@ -28,8 +36,33 @@ export function listFileValues(
   });
 }
 
-export function unquote(value: string): string {
-  return value.replace(/^["']|["']$/g, '');
+/** Lists a value and the parts that a program can take from it, each in the encodings that programs print. */
+export function listPrintedForms(value: string): readonly string[] {
+  const text = value.replace(/^["']|["']$/g, '');
+  const [, password] = URL_PASSWORD.exec(text) ?? [];
+  const parts = [text, ...(password ? [password, querystring.unescape(password)] : [])];
+  mapStrings(parseObject(text) ?? {}, (member) => {
+    parts.push(member);
+    return member;
+  });
+  return [...new Set([value, ...parts.flatMap(listEncodings)])];
+}
+
+/** As in a URL, in JSON with and without Unicode escapes, and in Python's `repr`. */
+function listEncodings(text: string): readonly string[] {
+  const json = JSON.stringify(text).slice(1, -1);
+  const toEscape = (unit: string): string =>
+    `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  const python = text.replaceAll('\\', '\\\\');
+  return [
+    text,
+    // A lone surrogate cannot be encoded.
+    encodeURIComponent(Buffer.from(text).toString()),
+    json,
+    json.replace(/[^ -~]/g, toEscape),
+    python,
+    python.replaceAll("'", "\\'"),
+  ];
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 
 export { LOCAL_BUILD_ERROR } from '../../base/messages/index.ts';
-export { findRejectedAddress, nameAddressSettings } from './address-settings.ts';
+export { digestSetting, findRejectedAddress, nameAddressSettings } from './address-settings.ts';
 export {
   AUTHORITY_HASH_NAME,
   AUTHORITY_PATH,
@@ -80,9 +80,9 @@ export type { ContainerEngine, ContainerProbes, TargetAccess } from './engine.ts
 export {
   isPrivateWord,
   listFileValues,
+  listPrintedForms,
   maskWords,
   parseFileReference,
-  unquote,
 } from './file-values.ts';
 export { type ConfigEntry, formatEntries } from './format-entry.ts';
 export {

@@ -19,7 +19,7 @@ import {
   listDeployments,
   readContent,
 } from '../../backing/aws/file-sources.ts';
-import { isPrivateWord, unquote } from '../../containers/index.ts';
+import { isPrivateWord, listPrintedForms } from '../../containers/index.ts';
 import { createEcsContext, listAllStacks, type World } from '../../world/index.ts';
 import { notePassword, noteWord } from './saved-output.ts';
 
@@ -118,7 +118,7 @@ export function readFileVariable(
   const value = readEnvironmentFile(worlds, file)?.get(name);
   if (
     value === undefined ||
-    AWS_LOGIN.test(name) ||
+    isAwsLogin(name) ||
     ACCESS_KEY.test(value) ||
     namesOutsideHost(worlds, name, value)
   )
@@ -129,20 +129,28 @@ export function readFileVariable(
 
 /** A common setting, such as `true`, is masked only after its name. */
 export function concealFileVariable(worlds: readonly World[], name: string, value: string): void {
+  const stacks = listAllStacks(worlds);
+  const resources = stacks.flatMap((stack) => Object.values(stack.resources));
   // The name of a stack or a resource is no secret, and the result must be able to show it.
-  const isShown = listAllStacks(worlds).some(({ stackName, resources }) =>
-    [stackName, ...Object.values(resources).map(({ physicalId }) => physicalId)].some((one) =>
-      one?.includes(value),
+  const isShown = (form: string): boolean =>
+    stacks.some(({ stackName }) => stackName.includes(form)) ||
+    resources.some(({ physicalId }) => physicalId?.includes(form));
+  if (isShown(value)) return;
+  const stated = JSON.stringify(
+    resources.flatMap(({ type, properties }) =>
+      type === 'AWS::ECS::TaskDefinition' ? properties : [],
     ),
   );
-  const forms = [value, unquote(value)];
-  if (!isDistinctive(value)) forms.push(`${name}=${value}`, `${name}: ${value}`);
-  for (const form of isShown ? [] : forms) notePassword(worlds, form);
-  const stated = listAllStacks(worlds)
-    .flatMap(({ resources }) => Object.values(resources))
-    .flatMap(({ type, properties }) => (type === 'AWS::ECS::TaskDefinition' ? properties : []));
-  if (!isShown && isPrivateWord(unquote(value), JSON.stringify(stated)))
-    noteWord(worlds, unquote(value));
+  const labeled = isDistinctive(value) ? [] : [`${name}=${value}`, `${name}: ${value}`];
+  for (const form of [...listPrintedForms(value), ...labeled].filter((one) => !isShown(one))) {
+    notePassword(worlds, form);
+    if (isPrivateWord(form, stated)) noteWord(worlds, form);
+  }
+}
+
+/** The emulator supplies these, so a container needs no value for them. */
+export function isAwsLogin(name: string): boolean {
+  return AWS_LOGIN.test(name);
 }
 
 export function namesOutsideHost(worlds: readonly World[], name: string, value: string): boolean {

@@ -5,9 +5,9 @@ import {
   type ContainerTask,
   isPrivateWord,
   listFileValues,
+  listPrintedForms,
   maskWords,
   parseFileReference,
-  unquote,
 } from '../../containers/index.ts';
 import { inspectContainer } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
@@ -52,7 +52,9 @@ export function createOutputMask(
   variables: readonly string[],
   masksAll = false,
 ): (text: string) => string {
-  const values = listFileValues(spec, container, variables).map(({ value }) => unquote(value));
+  const values = listFileValues(spec, container, variables).flatMap(({ value }) =>
+    listPrintedForms(value),
+  );
   const stated = JSON.stringify(
     spec.containers.map(({ secrets, ...others }) => Object.values(others)),
   );
