@@ -127,6 +127,10 @@ describe('the first run', { concurrency: 3 }, () => {
       failed.texts,
       /^The preStart at overcast-cfn\.yml:\d failed with ".*not found"\. Remove/,
     );
+    cli.write('overcast-cfn.yml', '');
+    const again = await deploy();
+    assert.match(again.texts, /has failed before.*--test/);
+    assert.doesNotMatch(again.block, /^[^#]/m);
   });
 
   test('a proposed preStart runs in the directory of its files', async (t) => {
@@ -180,25 +184,39 @@ describe('the first run', { concurrency: 3 }, () => {
       `Parameters: { Image: { Type: String, Default: '${sample}' } }
 ${buildTemplate('OWN', { container }).replace("'OWN'", '!Ref Image')}`,
     );
-    writeDockerfile('Dockerfile', 'ARG STORE_URL', 'ENV STORE_URL=$STORE_URL', command);
+    writeDockerfile('Dockerfile', 'ARG DATABASE_URL', 'ENV DATABASE_URL=$DATABASE_URL', command);
     assert.equal((await deploy()).code, 0);
     cli.write('overcast-cfn.yml', 'images: [{ image: app, dockerfile: Dockerfile }]');
     const { code, result } = await cli.json('deploy web.yml --runtime docker --invent');
     assert.equal(code, 5, JSON.stringify(result.diagnosis));
-    assert.match(result.setup?.obstacles[0]?.text ?? '', /without STORE_URL.*buildArgs/);
+    assert.match(
+      result.setup?.block ?? '',
+      /buildArgs.*DATABASE_URL.*postgres\.test.*servers: \[postgres\]/s,
+    );
   });
 
-  test('a scaled service that fails is withdrawn', async (t) => {
+  test('a scaled service that fails is withdrawn, in a creation and later', async (t) => {
     const { cli, writeDockerfile, deploy } = await openProject(t);
-    const resources = `${toTask('Agent')}  Helper:
-    Type: AWS::ECS::Service
-    Properties: { Cluster: !Ref Cluster, TaskDefinition: !Ref Agent, DesiredCount: 0 }`;
-    cli.write('web.yml', buildTemplate(await image(t, KEEP_RUNNING), { resources }));
+    cli.write('web.yml', buildTemplate(toImage('shop'), { desiredCount: 0 }));
     writeDockerfile('Dockerfile', `CMD ["sh", "-c", "echo 'KeyError: 7'; exit 1"]`);
-    const failed = await deploy('--dockerfile agent=Dockerfile --scale Helper=1');
-    assert.match(failed.texts, /^Helper has a DesiredCount of 0.*--scale Helper=0$/, failed.story);
-    const { code, story } = await deploy('--dockerfile agent=Dockerfile --scale Helper=0');
-    assert.equal(code, 0, story);
+    for (const round of ['creation', 'forced deployment']) {
+      const { texts, story } = await deploy('--dockerfile app=Dockerfile --scale Web=1');
+      assert.match(texts, /^Web has a DesiredCount of 0.*--scale Web=0$/, round + story);
+      assert.equal((await deploy('--dockerfile app=Dockerfile --scale Web=0')).code, 0);
+    }
+  });
+
+  test('a JDBC URL for a server without a schema creates the one that the template names', async (t) => {
+    const { cli, deploy } = await openProject(t);
+    const container = `Environment: [{ Name: DB_URL, Value: !Sub 'jdbc:mysql://\${Host}:3306/shop' }]`;
+    const resources = `  Data:
+    Type: AWS::RDS::DBInstance
+    Properties: { Engine: mysql, DBInstanceClass: db.t4g.micro, AllocatedStorage: '20', MasterUsername: shop, ManageMasterUserPassword: true }`;
+    const crashing = await image(t, "echo 'Error: Communications link failure'; exit 1");
+    const template = buildTemplate(crashing, { container, resources });
+    cli.write('web.yml', `Parameters: { Host: { Type: String } }\n${template}`);
+    const { block, story } = await deploy();
+    assert.match(block, /DB_URL: "jdbc:mysql:.*\/shop\?createDatabaseIfNotExist=true"/, story);
   });
 
   test('of a remembered option and an entry, the newer one builds the image', async (t) => {

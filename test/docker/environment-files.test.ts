@@ -143,3 +143,21 @@ test('a first run that rolls back names the variables that it has withheld', asy
     /AWS_SECRET_ACCESS_KEY/,
   );
 });
+
+test('a task of run gets the file, and a failed preStart quotes no part of a long value', async (t) => {
+  const cli = createDockerCli(t);
+  const long = `head-7c1${'abcdefghij'.repeat(20)}`;
+  cli.write(`asset.${ASSET}.env`, `LICENSE=${long}\nAWS_ACCESS_KEY_ID=${TOKEN}`);
+  const container = `EnvironmentFiles: [{ Type: s3, Value: 'arn:aws:s3:::assets/${ASSET}.env' }]`;
+  cli.write('web.yml', buildTemplate(await image(t, KEEP_RUNNING), { container }));
+  assert.equal((await cli.run('deploy web.yml --runtime docker')).code, 0);
+  const ran = await cli.run('run Web -- sh -c env|wc\t-L');
+  assert.equal(Number(ran.stdout), `LICENSE=${long}`.length, ran.stderr);
+
+  const command = 'echo "Error: $LICENSE was rejected"; exit 1';
+  cli.write('overcast-cfn.yml', JSON.stringify({ containers: { app: { preStart: { command } } } }));
+  const failed = await cli.json('deploy web.yml --runtime docker');
+  assert.match(failed.result.setup.obstacles[0].text, /failed with "Error: \*+ was rejected"/);
+  assert.doesNotMatch(JSON.stringify([failed, readState(cli.folder)]), /head-7c1/);
+  assert.doesNotMatch(JSON.stringify(failed.result.setup), /AWS_ACCESS_KEY_ID/);
+});

@@ -30,6 +30,8 @@ export async function addFoundInputs(
   }
 }
 
+const NAMES_SHOWN = 5;
+
 async function describeOtherValues(
   stacks: readonly StackTarget[],
   request: ProjectRequest,
@@ -44,10 +46,13 @@ async function describeOtherValues(
   const isDefault = choice.chosen === environment;
   const names = (found.stack ?? found.app) ? await listOtherValues(stacks, request, found) : [];
   if (names.length > 0) {
+    const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
     const option = isDefault
       ? `--environment ${quoteShellWord(environment)}`
       : `--config ${quoteShellWord(file)}`;
-    return [`${file} gives other values for ${names.join(', ')}. To use them, add ${option}`];
+    return [
+      `The project of ${file} gives other values for ${names.slice(0, NAMES_SHOWN).join(', ')}${more}. To use them, add ${option}`,
+    ];
   }
   return isDefault || others.length === 0
     ? []

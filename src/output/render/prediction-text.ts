@@ -45,7 +45,7 @@ function explainLocalFailure({ services }: StackResult): string {
     tasks.some(({ stopCode }) => stopCode === 'TaskFailedToStart'),
   )
     ? 'that holds only if its tasks get on AWS what they lacked here'
-    : 'this run failed with the shorter waits of local timing (--timing aws uses those of AWS)';
+    : 'a local setting or local timing can have failed this run (--timing aws waits as AWS does)';
 }
 
 const PAUSE_ENDINGS: { readonly [Action in PredictedPause['onTimeout']]: string } = {

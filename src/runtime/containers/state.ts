@@ -57,6 +57,8 @@ export interface ContainerRuntimeState extends ObservationState {
       readonly names: readonly string[];
     }[];
   };
+  /** The digests of the settings that have failed. A later step prints those only as comments. */
+  failedSettings?: readonly string[];
   loadBalancers?: readonly LocalLoadBalancer[];
   sites?: readonly LocalSite[];
   /** What the tasks of each service last asked the AWS emulator for in vain. */

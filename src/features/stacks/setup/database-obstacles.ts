@@ -93,16 +93,18 @@ function findOpenAddress(
     .filter(
       (one) => !database || isOpen(one) || (open[0] && ['user', 'password'].includes(one.part)),
     );
-  const entries = replaced.map((one) =>
-    toEntry(container, one, formatServerValue(one, engine, read, facts.hints.findScheme(one.name))),
-  );
+  const lacksName = kind === 'database' && database?.hasName === false;
+  const formatValue = (one: ServerVariable): string => {
+    const written = String(definition.environment.find(({ name }) => name === one.name)?.value);
+    const scheme = /^jdbc:\w+(?=:\/\/)/.exec(written)?.[0] ?? facts.hints.findScheme(one.name);
+    const value = formatServerValue(one, engine, read, scheme);
+    return lacksName ? addCreatedSchema(value, written) : value;
+  };
+  const entries = replaced.map((one) => toEntry(container, one, formatValue(one)));
   const names = (open.length > 0 ? open : replaced).map(({ name }) => name).join(', ');
   const lack = `Container ${definition.name} has no local value for ${names}`;
   const isForeseen = container.service === undefined && output.length === 0;
-  const needsName =
-    kind === 'database' &&
-    database?.hasName === false &&
-    replaced.some(({ part }) => part === 'url' || part === 'jdbc');
+  const needsName = lacksName && entries.some(({ value }) => String(value).endsWith('/'));
   if (database)
     return {
       text: `${lack}. It can use ${describeDatabase(database)}${needsName ? '. The template creates no schema there, so create yours in a preStart, and add its name to the URL' : ''}`,
@@ -116,6 +118,18 @@ function findOpenAddress(
     isForeseen,
     entries: [toServerEntry(container, engine), ...entries],
   };
+}
+
+/**
+ * The JDBC drivers of MySQL and MariaDB can create the schema that somebody creates by hand on AWS.
+ *
+ * @param written - The URL in the task definition
+ */
+function addCreatedSchema(url: string, written: string): string {
+  const [, name] = /^jdbc:.*:\d+\/(\w+)(\?|$)/.exec(written) ?? [];
+  return name && /^jdbc:(mysql|mariadb):.*\/$/.test(url)
+    ? `${url}${name}?createDatabaseIfNotExist=true`
+    : url;
 }
 
 /** A later list replaces an earlier one, so it repeats the servers that the container has. */

@@ -4,48 +4,85 @@ import { quoteError } from '../../../base/common/index.ts';
 import { findWantedScale } from '../../../deploy/containers/scaled-services.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import type { ResultDocument } from '../../../output/result/index.ts';
-import { findRejectedAddress, nameAddressSettings } from '../../../runtime/containers/index.ts';
-import type { World } from '../../../runtime/world/index.ts';
-import type { SetupContainer } from './containers.ts';
+import { maskContainerOutput } from '../../../runtime/backends/containers/saved-output.ts';
+import {
+  type ConfigEntry,
+  digestSetting,
+  findRejectedAddress,
+  nameAddressSettings,
+} from '../../../runtime/containers/index.ts';
 import { type Obstacle, type SetupFacts, selectOutput } from './obstacle.ts';
 
 const ERROR_LENGTH_MAX = 120;
-const ADVICE = 'Remove that entry, unless you can correct it';
+const SETTINGS_KEPT = 50;
+const PRE_START = 'preStart';
 
-function formatError(line: string | undefined): string {
-  return line ? ` with "${line.trim().slice(0, ERROR_LENGTH_MAX)}"` : '';
+interface FailedSetting extends Obstacle {
+  /** See `digestSetting`. */
+  readonly digests: readonly string[];
 }
 
-export function findFailedPreStart({ accounts }: World, sinceMs: number): Obstacle | undefined {
-  const failed = Object.values(accounts)
+/** The error is masked first, because a part of a secret would not be recognized. */
+function describeFailure({ tx }: DeployContext, subject: string, line: string | undefined): string {
+  const [error = ''] = maskContainerOutput([line?.trim() ?? ''], tx.session('docker').world);
+  const shown =
+    error.length > ERROR_LENGTH_MAX
+      ? `${error.slice(0, ERROR_LENGTH_MAX).replace(/\s+\S*$/, '')}…`
+      : error;
+  return `${subject} failed${shown && ` with "${shown}"`}. Remove that entry, unless you can correct it`;
+}
+
+export function findFailedPreStart(
+  context: DeployContext,
+  sinceMs: number,
+): FailedSetting | undefined {
+  const { tx, known } = context;
+  const failed = Object.values(tx.session('docker').world.accounts)
     .flatMap(({ ecs }) => Object.values({ ...ecs.stoppedTasks, ...ecs.tasks }))
     .filter(({ createdAtMs }) => createdAtMs >= sinceMs)
     .flatMap(({ containers }) => containers)
     .findLast(({ isPreStart }) => isPreStart);
   if (failed === undefined) return undefined;
   const { preStartLine = 'overcast-cfn.yml', logTail } = failed;
+  const values = Object.entries(known.containers ?? {}).flatMap(([key, { preStart }]) =>
+    known.local?.preStartLines[key] === preStartLine
+      ? (preStart?.task ?? preStart?.command.at(-1) ?? [])
+      : [],
+  );
+  const error = quoteError(logTail);
   return {
-    text: `The preStart at ${preStartLine} failed${formatError(quoteError(logTail).at(-1))}. ${ADVICE}`,
+    // A line that continues an error is indented.
+    text: describeFailure(
+      context,
+      `The preStart at ${preStartLine}`,
+      error.findLast((line) => /^\S/.test(line)) ?? error.at(-1),
+    ),
+    digests: values.map((value) => digestSetting(PRE_START, value)),
   };
 }
 
 /** A server that keeps running on its earlier image lets the application work, and still counts. */
-export function listFailedImages({ tx, known }: DeployContext): readonly Obstacle[] {
-  const configured = Object.values(known.local?.serverImages ?? {});
-  return Object.values(tx.session('docker').world.docker)
+export function listFailedImages(context: DeployContext): readonly FailedSetting[] {
+  const { tx, known } = context;
+  const lacking = Object.values(tx.session('docker').world.docker)
     .flatMap(({ standIns = {} }) => Object.values(standIns).flat())
-    .flatMap(({ dependency: { failedImage = '', reason } = {} }) =>
-      configured.includes(failedImage)
-        ? { text: `${failedImage} under serverImages failed${formatError(reason)}. ${ADVICE}` }
-        : [],
-    );
+    .flatMap(({ dependency }) => dependency ?? []);
+  return Object.entries(known.local?.serverImages ?? {}).flatMap(([stock, image]) => {
+    const failure = lacking.find(({ failedImage }) => failedImage === image);
+    if (failure === undefined) return [];
+    return {
+      text: describeFailure(context, `${image} under serverImages`, failure.reason),
+      digests: [digestSetting(`serverImages.${stock}`, image)],
+    };
+  });
 }
 
 /** Lists the test values that a container has rejected as the address of its server. */
 export function listFailedAddresses(
+  context: DeployContext,
   facts: SetupFacts,
   { verdict }: ResultDocument,
-): readonly Obstacle[] {
+): readonly FailedSetting[] {
   // Any other verdict blames a change, because the previous version works with the same values.
   if (!['stable', 'undetermined'].includes(verdict)) return [];
   return facts.containers.flatMap((one) => {
@@ -56,34 +93,75 @@ export function listFailedAddresses(
       ? '. If the application has a database name of its own, create that in a preStart, and add it to the value'
       : '';
     return {
-      text: `The value of ${nameAddressSettings(addressSettings)} failed${formatError(line)}. ${ADVICE}${advice}`,
+      text: `${describeFailure(context, `The value of ${nameAddressSettings(addressSettings)}`, line)}${advice}`,
+      digests: addressSettings.map(({ digest }) => digest),
     };
   });
 }
 
 /** Lists the services that fail, and that run only because a setting gives them tasks. */
 export function listFailedScales(
-  { request }: DeployContext,
+  { tx, request }: DeployContext,
   { world, containers }: SetupFacts,
   { stacks }: ResultDocument,
 ): readonly Obstacle[] {
-  const isScaled = ({ service }: SetupContainer): boolean =>
-    !service || Boolean(findWantedScale(world, service, request.localContainers, request.scale));
-  // Without any service, a run gets no further.
-  if (containers.every(isScaled)) return [];
-  return containers.filter(isScaled).flatMap(({ service, logicalId }) => {
-    const hasFailed = stacks
-      .flatMap(({ services }) => services)
-      .some(
-        (one) =>
-          one.logicalId === logicalId && one.deployments.some(({ failedTasks }) => failedTasks > 0),
-      );
-    if (!service || !hasFailed) return [];
+  const failing = stacks
+    .flatMap(({ services }) => services)
+    .filter(
+      ({ judgment, deployments }) =>
+        judgment === 'failing' || deployments.some(({ failedTasks }) => failedTasks > 0),
+    )
+    .map(({ logicalId }) => logicalId);
+  const saved = Object.values(tx.session('docker').world.settings).map(
+    (one) => one.containers?.scales,
+  );
+  const given = Object.assign({}, ...saved, request.scale);
+  return containers.flatMap(({ service, logicalId }) => {
+    if (!service || !failing.includes(logicalId)) return [];
     const advice = findWantedScale(world, service, request.localContainers, {})
       ? 'remove scale from its entry in overcast-cfn.yml'
-      : `add --scale ${logicalId}=0`;
+      : findWantedScale(world, service, undefined, given) && `add --scale ${logicalId}=0`;
+    if (!advice) return [];
     return {
-      text: `${logicalId} has a DesiredCount of 0, and fails with the task that it gets here. To go on without it, ${advice}`,
+      text: `${logicalId} has a DesiredCount of 0, and fails with the task that it gets here. Correct its error, or ${advice}`,
     };
   });
+}
+
+export function rememberFailures({ tx }: DeployContext, failed: readonly FailedSetting[]): void {
+  const session = tx.session('docker');
+  const [state] = Object.values(session.world.docker);
+  if (state === undefined || failed.length === 0) return;
+  const all = new Set([
+    ...(state.failedSettings ?? []),
+    ...failed.flatMap(({ digests }) => digests),
+  ]);
+  state.failedSettings = [...all].slice(-SETTINGS_KEPT);
+  session.commit();
+}
+
+/** Turns a proposal that has already failed into comments, so that its user does not go round in a circle. */
+export function markTried({ tx }: DeployContext, obstacle: Obstacle): Obstacle {
+  const { text, entries = [] } = obstacle;
+  const failed = Object.values(tx.session('docker').world.docker).flatMap(
+    ({ failedSettings = [] }) => failedSettings,
+  );
+  const isPreStart = ({ path }: ConfigEntry): boolean => path.at(-2) === PRE_START;
+  const tried = entries.find((one) =>
+    failed.includes(
+      digestSetting(
+        isPreStart(one) ? PRE_START : one.path.join('.'),
+        String([one.value].flat().at(-1)),
+      ),
+    ),
+  );
+  if (tried === undefined) return obstacle;
+  const other = isPreStart(tried)
+    ? ', or run the migration on this machine at the start of --test, which gets OVERCAST_CFN_DATABASE_URL'
+    : '';
+  return {
+    ...obstacle,
+    text: `${text}. That has failed before, so it is a comment. Correct the cause first${other}`,
+    entries: entries.map((one) => ({ ...one, isOpen: true })),
+  };
 }

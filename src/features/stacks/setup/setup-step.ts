@@ -21,7 +21,7 @@ import {
   type SetupStep,
   type TestResult,
 } from '../../../output/result/index.ts';
-import { formatEntries } from '../../../runtime/containers/index.ts';
+import { formatEntries, showsProgramFault } from '../../../runtime/containers/index.ts';
 import { getStackSettings, type World } from '../../../runtime/world/index.ts';
 import { listArgumentObstacles } from './argument-obstacles.ts';
 import { listSetupContainers, type SetupContainer, toServiceKey } from './containers.ts';
@@ -32,6 +32,8 @@ import {
   listFailedAddresses,
   listFailedImages,
   listFailedScales,
+  markTried,
+  rememberFailures,
 } from './failed-settings.ts';
 import { createImageInspector } from './image-contents.ts';
 import { findMigrationObstacle } from './migration-obstacles.ts';
@@ -99,18 +101,22 @@ export async function proposeSetup(
   const hasWorked = result.stacks.some((stack) =>
     stack.services.some((one) => hasReturned(one, stack)),
   );
-  const preStart = findFailedPreStart(tx.session('docker').world, sinceMs);
+  const preStart = findFailedPreStart(context, sinceMs);
   // A `preStart` also fails on a wrong address, or without its server.
   const failed = [
     ...listFailedImages(context),
-    ...(preStart ? [preStart] : listFailedAddresses(facts, result)),
+    ...(preStart ? [preStart] : listFailedAddresses(context, facts, result)),
   ];
+  rememberFailures(context, failed);
   const scales = hasWorked ? [] : listFailedScales(context, facts, result);
   // A fault that AWS would have too needs a correction, and no setting.
   const isLocal =
     failed.length > 0 ||
     (!hasWorked &&
-      containers.some((one) => one.hasFiller && selectOutput(facts, one).length > 0)) ||
+      containers.some((one) => {
+        const output = selectOutput(facts, one);
+        return one.hasFiller && output.length > 0 && !showsProgramFault(output, true);
+      })) ||
     early.some(({ isForeseen }) => !isForeseen) ||
     ['stable', 'undetermined'].includes(result.verdict) ||
     logs.some(({ lines }) => lines.some((line) => showsSymptom(line, 'missing-table')));
@@ -126,7 +132,14 @@ export async function proposeSetup(
     (test?.status ?? 'skipped') !== 'skipped',
   );
   const builds = listArgumentObstacles(running, targets, facts);
-  const all = [...early, ...idle, ...builds, ...later, ...edges, ...listUnstartedServers(running)];
+  const all = [
+    ...early,
+    ...idle,
+    ...builds,
+    ...later,
+    ...edges,
+    ...listUnstartedServers(running),
+  ].map((one) => markTried(context, one));
   // The application has not run behind a failed setting, so only what its output shows is proposed.
   const isShown = ({ isForeseen, entries = [] }: Obstacle): boolean =>
     !isForeseen && entries.some((one) => !one.isOpen);
@@ -308,7 +321,9 @@ function listUnstartedServers({ docker }: World): readonly Obstacle[] {
     .flatMap(({ tasks }) => Object.values(tasks))
     .flatMap(({ dependencies }) => dependencies?.unavailable ?? [])
     .filter(({ isUnstarted }) => isUnstarted)
-    .map(({ name, hint }) => ({ text: `${name} has no server here. ${hint.replace(/\.$/, '')}` }));
+    .map(({ name, reason, hint }) => ({
+      text: `${name} has no server here: ${reason}. ${hint.replace(/\.$/, '')}`,
+    }));
 }
 
 function listIdleServices(

@@ -8,7 +8,6 @@ import type {
 import {
   type ContainerEntries,
   type ContainerEntry,
-  computeDigest,
   getOwnMember,
   type LocalSettings,
   listContainerKeys,
@@ -21,6 +20,7 @@ import {
   type AddressSetting,
   type ConfiguredTask,
   type ContainerStackOptions,
+  digestSetting,
   readServerVariable,
   type SecretResolver,
   selectImage,
@@ -139,7 +139,7 @@ function listAddressSettings(
         listDatabaseReferences(value).some(({ part }) => part === 'url' || part === 'host') ||
         servers.some(({ engine, host }) => engine !== 'mail' && value.includes(host)),
     )
-    .map(([path, value]) => ({ path, digest: computeDigest('sha256', `${path}=${value}`) }));
+    .map(([path, value]) => ({ path, digest: digestSetting(path, value) }));
 }
 
 /** A one-off task has the entries of a service with the same task definition. */
