@@ -77,13 +77,6 @@ export {
 } from './crash-evidence.ts';
 export { type ContainerDriver, createContainerDriver } from './driver.ts';
 export type { ContainerEngine, ContainerProbes, TargetAccess } from './engine.ts';
-export {
-  isPrivateWord,
-  listFileValues,
-  listPrintedForms,
-  maskWords,
-  parseFileReference,
-} from './file-values.ts';
 export { type ConfigEntry, formatEntries } from './format-entry.ts';
 export {
   completeHostPort,

@@ -3,7 +3,13 @@
 
 import { indexEndpoints, listPossibleHosts } from '../../../aws/ecs/index.ts';
 import type { ContainerDefinition, WorkloadSpec } from '../../../aws/task-runtime/index.ts';
-import { type EnvironmentKey, filterObjects, isDistinctive } from '../../../base/common/index.ts';
+import {
+  type EnvironmentKey,
+  filterObjects,
+  isDistinctive,
+  isPrivateWord,
+  listPrintedForms,
+} from '../../../base/common/index.ts';
 import {
   existsSync,
   join,
@@ -19,7 +25,6 @@ import {
   listDeployments,
   readContent,
 } from '../../backing/aws/file-sources.ts';
-import { isPrivateWord, listPrintedForms } from '../../containers/index.ts';
 import { createEcsContext, listAllStacks, type World } from '../../world/index.ts';
 import { notePassword, noteWord } from './saved-output.ts';
 

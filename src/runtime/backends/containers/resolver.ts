@@ -11,6 +11,7 @@ import {
   asText,
   type EnvironmentKey,
   getOwnMember,
+  parseFileReference,
   type ServiceArn,
 } from '../../../base/common/index.ts';
 import {
@@ -18,11 +19,7 @@ import {
   revealTokens,
   stripDigest,
 } from '../../../input/language/index.ts';
-import {
-  parseFileReference,
-  type SecretResolver,
-  type UnresolvedSecret,
-} from '../../containers/index.ts';
+import type { SecretResolver, UnresolvedSecret } from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 import type { revealReferences } from './database-references.ts';

@@ -10,11 +10,11 @@ import {
   type JsonValue,
   mapStrings,
   maskOutput,
+  maskWords,
   mayNameSecret,
   parseObject,
 } from '../../../base/common/index.ts';
 import { noteSecrets } from '../../../base/host/index.ts';
-import { maskWords } from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 

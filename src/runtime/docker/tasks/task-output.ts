@@ -1,14 +1,15 @@
 // Reads what the containers of a task print.
 
-import { isDistinctive, maskValues } from '../../../base/common/index.ts';
 import {
-  type ContainerTask,
+  isDistinctive,
   isPrivateWord,
   listFileValues,
   listPrintedForms,
+  maskValues,
   maskWords,
   parseFileReference,
-} from '../../containers/index.ts';
+} from '../../../base/common/index.ts';
+import type { ContainerTask } from '../../containers/index.ts';
 import { inspectContainer } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { readLogTail } from '../client/output.ts';
@@ -52,11 +53,10 @@ export function createOutputMask(
   variables: readonly string[],
   masksAll = false,
 ): (text: string) => string {
-  const values = listFileValues(spec, container, variables).flatMap(({ value }) =>
-    listPrintedForms(value),
-  );
+  const { secrets = [] } = spec.containers.find(({ name }) => name === container) ?? {};
+  const values = listFileValues(secrets, variables).flatMap(({ value }) => listPrintedForms(value));
   const stated = JSON.stringify(
-    spec.containers.map(({ secrets, ...others }) => Object.values(others)),
+    spec.containers.map(({ secrets: _, ...others }) => Object.values(others)),
   );
   const words = values.filter((value) => isPrivateWord(value, stated));
   const others = masksAll ? values.filter(isDistinctive) : [];

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isDistinctive, maskValues } from '../../../../src/base/common/index.ts';
 import {
+  isDistinctive,
   isPrivateWord,
   listPrintedForms,
+  maskValues,
   maskWords,
-  namesEmptyVariable,
-} from '../../../../src/runtime/containers/index.ts';
+} from '../../../../src/base/common/index.ts';
+import { namesEmptyVariable } from '../../../../src/runtime/containers/index.ts';
 import { createChooser } from '../../../support/generated-project.ts';
 import { forEachSeed } from '../../../support/seeds.ts';
 

@@ -1,14 +1,10 @@
 // Keeps the values of an environment file out of a container's output.
 
 import querystring from 'node:querystring';
-import type { WorkloadSpec } from '../../aws/task-runtime/index.ts';
-import {
-  escapeRegExp,
-  isDistinctive,
-  MASK,
-  mapStrings,
-  parseObject,
-} from '../../base/common/index.ts';
+import { escapeRegExp } from './escape-regexp.ts';
+import { mapStrings, parseObject } from './json.ts';
+import { MASK } from './mask-output.ts';
+import { isDistinctive } from './redact.ts';
 
 const REFERENCE = /^(?<file>arn:[\w-]+:s3:::.+)#(?<name>[^#]+)$/;
 const URL_PASSWORD = /:\/\/[^\s:/@]*:(\S+)@/;
@@ -25,11 +21,9 @@ export function parseFileReference(
 
 /** @param variables - Those of the container, as `NAME=value` */
 export function listFileValues(
-  { containers }: WorkloadSpec,
-  container: string,
+  secrets: readonly { readonly name: string; readonly valueFrom: string }[],
   variables: readonly string[],
 ): readonly { readonly valueFrom: string; readonly value: string }[] {
-  const { secrets = [] } = containers.find(({ name }) => name === container) ?? {};
   return secrets.flatMap(({ name, valueFrom }) => {
     const value = variables.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
     return value && parseFileReference(valueFrom) ? { valueFrom, value } : [];
