@@ -96,7 +96,7 @@ export function changesRulePort(edits: readonly TemplateEdit[]): boolean {
   return edits.some(({ path }) => path.at(-1) === 'FromPort');
 }
 
-/** A stack outside the project can rely on a rule of a group that an output names. */
+/** Another stack can rely on a rule of a group that an output names, or that is imported. */
 export function describeSharedRule(
   body: JsonObject,
   edits: readonly TemplateEdit[],
@@ -108,6 +108,8 @@ export function describeSharedRule(
     DestinationSecurityGroupId = null,
     SecurityGroupEgress = null,
   } = toObject(getAtPath(body, ['Resources', id, 'Properties']));
+  if (JSON.stringify(GroupId).includes('Fn::ImportValue'))
+    return 'another stack can use the imported group with the old port';
   const published = listReferencedNames(body['Outputs'] ?? null);
   const shared = [
     id,

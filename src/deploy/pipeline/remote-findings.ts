@@ -1,6 +1,7 @@
 // Completes the findings that involve a resource of another stack.
 
 import { type Finding, formatFault, getPolicy, listFaults } from '../../base/findings/index.ts';
+import type { FindingResult } from '../../output/result/index.ts';
 import { listRemoteParts } from '../../runtime/world/index.ts';
 import { type AccountView, createAccountView } from '../checks/account-view.ts';
 import type { StackReport } from '../documents/result-document.ts';
@@ -48,6 +49,8 @@ function addRemoteParts(finding: Finding, outcome: StackOutcome, account: Accoun
   return parts.length === 0 ? finding : { ...finding, facts: { ...finding.facts, remoteParts } };
 }
 
+const REPEATS = 'Also applies to ';
+
 /** Warns once about a resource that several stacks use. Each stack keeps its errors, which explain its verdict. */
 export function omitRepeatedWarnings(reports: readonly StackReport[]): readonly StackReport[] {
   const all = reports.flatMap(({ findings }) => findings);
@@ -64,13 +67,26 @@ export function omitRepeatedWarnings(reports: readonly StackReport[]): readonly 
     if (repeats.has(finding)) return [];
     const others = remote.filter((one) => repeats.get(one) === finding);
     if (others.length === 0) return finding;
-    const text = `Also applies to ${others.map((one) => `${one.stackName}/${one.logicalId}`).join(', ')}`;
+    const text = `${REPEATS}${others.map((one) => `${one.stackName}/${one.logicalId}`).join(', ')}`;
     return {
       ...finding,
       evidence: [...finding.evidence, { source: 'template', atMs: null, text }],
     };
   };
   return reports.map((report) => ({ ...report, findings: report.findings.flatMap(merge) }));
+}
+
+/** Returns a warning for each of the other resources that it stands for. */
+export function listRepeats(finding: FindingResult): readonly FindingResult[] {
+  const { text = '' } = finding.evidence.find((one) => one.text.startsWith(REPEATS)) ?? {};
+  const [environment = ''] = / \(.+\)$/.exec(finding.stackName) ?? [];
+  return [...text.slice(REPEATS.length).matchAll(/([\w-]+)\/(\w+)/g)].map(
+    ([, stackName, logicalId = null]) => ({
+      ...finding,
+      stackName: `${stackName}${environment}`,
+      logicalId,
+    }),
+  );
 }
 
 function isRemoteWarning(finding: Finding): boolean {

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { basename } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { check } from '../../../src/index.ts';
+import { checkPullRequest } from '../../support/generated-project.ts';
+import { generateLinkedServices } from '../../support/linked-services.ts';
 import { recordOperations } from '../../support/operations.ts';
 import { createRepository } from './sample-repository.ts';
 
@@ -66,5 +69,86 @@ describe('the search for a cause', () => {
     const { causes, diagnosis } = await checkChange(t, text);
     assert.deepEqual(causes, ['web-prod 8']);
     assert.ok(diagnosis.every(({ fix }) => !fix?.summary.endsWith('line 4')));
+  });
+});
+
+describe('a change of several stacks', () => {
+  const rewrite = (files, name: string, from: string, to: string) => ({
+    ...files,
+    [name]: files[name].replace(from, to),
+  });
+
+  it('names the shared cause, although one warning stands for several services', (t) => {
+    const head = generateLinkedServices(3, (index) =>
+      index > 0 ? { image: 'ghcr.io/example/jobs:2' } : undefined,
+    );
+    const route = '"DestinationCidrBlock": "0.0.0.0/0"';
+    const { result } = checkPullRequest(
+      t,
+      generateLinkedServices(3),
+      rewrite(head, 'shared.json', route, route.replace('0.0.0.0/0', '10.9.0.0/16')),
+    );
+    const errors = result.diagnosis.filter(({ severity }) => severity === 'error');
+    assert.deepEqual(
+      errors.map(({ causedBy }) => causedBy?.map(({ file }) => basename(file))),
+      [['shared.json'], ['shared.json']],
+    );
+  });
+
+  it('does not verify an undo that removes what another stack has begun to read', (t) => {
+    const read = (ValueFrom: string) => ({
+      ContainerDefinitions: [
+        {
+          Name: 'web',
+          Image: 'ghcr.io/example/web:1',
+          PortMappings: [{ ContainerPort: 80 }],
+          Secrets: [{ Name: 'MODE', ValueFrom }],
+        },
+      ],
+    });
+    const generate = (Name: string, second?: object) => {
+      const Mode = {
+        Type: 'AWS::SSM::Parameter',
+        Properties: { Name, Type: 'String', Value: 'a' },
+      };
+      const Reading = {
+        Type: 'AWS::IAM::Policy',
+        Properties: {
+          PolicyName: 'reading',
+          Roles: [{ Ref: 'Role' }],
+          PolicyDocument: { Statement: [{ Effect: 'Allow', Action: 'ssm:*', Resource: '*' }] },
+        },
+      };
+      const own = [{ task: read('/shop/mode'), resources: { Mode } }, { task: second }];
+      return generateLinkedServices(2, (index) => own[index], { Reading });
+    };
+    const { result } = checkPullRequest(
+      t,
+      generate('/shop/mode'),
+      generate('/shop/level', read('/shop/level')),
+    );
+    const { fix, suggestedFix } = result.diagnosis.find(({ code }) => code === 'TASK-LACKS');
+    assert.equal(fix, undefined);
+    assert.match(suggestedFix.reason, /\/shop\/level/);
+  });
+
+  it('does not verify a fix that moves a rule of an imported group', (t) => {
+    const GroupId = { 'Fn::ImportValue': 'shared-TaskGroup' };
+    const In = {
+      Type: 'AWS::EC2::SecurityGroupIngress',
+      Properties: {
+        GroupId,
+        IpProtocol: 'tcp',
+        FromPort: 9001,
+        ToPort: 9001,
+        SourceSecurityGroupId: { 'Fn::ImportValue': 'shared-BalancerGroup' },
+      },
+    };
+    const base = generateLinkedServices(1, () => ({ resources: { In } }));
+    const web = base['web0.json'].replaceAll('"ContainerPort": 80', '"ContainerPort": 9000');
+    const { result } = checkPullRequest(t, base, { ...base, 'web0.json': web });
+    const { hint, fix } = result.diagnosis.find(({ code }) => code === 'TASK-CANNOT-REACH');
+    assert.match(hint, /port 9001/);
+    assert.doesNotMatch(fix?.summary ?? '', /Change port 9001/);
   });
 });

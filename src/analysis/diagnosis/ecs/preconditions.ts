@@ -76,7 +76,7 @@ export function diagnosePreconditions(
     const id = located?.logicalId ?? logicalId;
     const { advice, remedies } = explainOrder(failure, logicalId, unfinished) ?? {
       advice: mistaken
-        ? `This rule allows port ${mistaken.port}, which no container uses. Allow port ${mistaken.meant}.`
+        ? `This rule allows port ${mistaken.port}, which this service never uses. Allow port ${mistaken.meant}.`
         : hint,
     };
     return {

@@ -7,6 +7,7 @@ import {
   isSameFault,
   listFoundFaults,
 } from '../../../../deploy/pipeline/finding-identity.ts';
+import { listRepeats } from '../../../../deploy/pipeline/remote-findings.ts';
 import {
   type FindingResult,
   findOwningStack,
@@ -26,7 +27,7 @@ export interface Trial {
   readonly result?: ResultDocument;
   /** The findings of the change that the trial does not have. */
   readonly solved: readonly FindingResult[];
-  /** The errors and warnings that only the trial has. */
+  /** The errors, warnings and outside dependencies that only the trial has. */
   readonly added: readonly FindingResult[];
   /** Set if it has a fault of the base that the change has repaired. */
   readonly restoresFault?: boolean;
@@ -118,7 +119,11 @@ function compareResults(original: ResultDocument, result: ResultDocument, first:
     return identifySubject(finding, run.stacks).replace(label, '') + label;
   };
   const [before = [], after = []] = [original, result].map((run) =>
-    listFoundFaults(run)
+    // Which stack has the one warning about a shared resource depends on the others.
+    listFoundFaults({
+      ...run,
+      diagnosis: run.diagnosis.flatMap((one) => [one, ...listRepeats(one)]),
+    })
       .filter(({ finding }) => isNewFault(finding))
       .map((one) => ({ ...one, subject: identify({ ...one.finding, logicalId: one.owner }, run) })),
   );
@@ -136,10 +141,15 @@ function compareResults(original: ResultDocument, result: ResultDocument, first:
       .filter((one) => one.introduced === false && one.severity !== 'note')
       .map((one) => identify(one, run));
   const remaining = original.diagnosis.map((one) => identify(one, original));
+  // The edits can remove what another part of the change has begun to use.
+  const orphans = result.diagnosis.filter(
+    ({ code, title }) =>
+      code === 'OUTSIDE-DEPENDENCY' && original.diagnosis.every((one) => one.title !== title),
+  );
   return {
     result,
     restoresFault: listOld(result).some((one) => !remaining.includes(one)),
     solved: [...new Set(solved.map(({ finding }) => finding))],
-    added: [...new Set(added.map(({ finding }) => finding))],
+    added: [...new Set(added.map(({ finding }) => finding)), ...orphans],
   };
 }
