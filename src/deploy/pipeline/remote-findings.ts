@@ -1,7 +1,7 @@
 // Completes the findings that involve a resource of another stack.
 
 import { type Finding, formatFault, getPolicy, listFaults } from '../../base/findings/index.ts';
-import type { FindingResult } from '../../output/result/index.ts';
+import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
 import { listRemoteParts } from '../../runtime/world/index.ts';
 import { type AccountView, createAccountView } from '../checks/account-view.ts';
 import type { StackReport } from '../documents/result-document.ts';
@@ -76,8 +76,12 @@ export function omitRepeatedWarnings(reports: readonly StackReport[]): readonly 
   return reports.map((report) => ({ ...report, findings: report.findings.flatMap(merge) }));
 }
 
-/** Returns a warning for each of the other resources that it stands for. */
-export function listRepeats(finding: FindingResult): readonly FindingResult[] {
+/** Reverses `omitRepeatedWarnings`, because the stack that keeps such a warning differs between runs. */
+export function restoreRepeatedWarnings(result: ResultDocument): ResultDocument {
+  return { ...result, diagnosis: result.diagnosis.flatMap((one) => [one, ...listRepeats(one)]) };
+}
+
+function listRepeats(finding: FindingResult): readonly FindingResult[] {
   const { text = '' } = finding.evidence.find((one) => one.text.startsWith(REPEATS)) ?? {};
   const [environment = ''] = / \(.+\)$/.exec(finding.stackName) ?? [];
   return [...text.slice(REPEATS.length).matchAll(/([\w-]+)\/(\w+)/g)].map(

@@ -7,7 +7,7 @@ import {
   isSameFault,
   listFoundFaults,
 } from '../../../../deploy/pipeline/finding-identity.ts';
-import { listRepeats } from '../../../../deploy/pipeline/remote-findings.ts';
+import { restoreRepeatedWarnings } from '../../../../deploy/pipeline/remote-findings.ts';
 import {
   type FindingResult,
   findOwningStack,
@@ -119,11 +119,7 @@ function compareResults(original: ResultDocument, result: ResultDocument, first:
     return identifySubject(finding, run.stacks).replace(label, '') + label;
   };
   const [before = [], after = []] = [original, result].map((run) =>
-    // Which stack has the one warning about a shared resource depends on the others.
-    listFoundFaults({
-      ...run,
-      diagnosis: run.diagnosis.flatMap((one) => [one, ...listRepeats(one)]),
-    })
+    listFoundFaults(restoreRepeatedWarnings(run))
       .filter(({ finding }) => isNewFault(finding))
       .map((one) => ({ ...one, subject: identify({ ...one.finding, logicalId: one.owner }, run) })),
   );
