@@ -31,20 +31,24 @@ export async function addFoundInputs(
 }
 
 const NAMES_SHOWN = 5;
+const STACK_IDENTITY = ['the stack name', 'the account', 'the Region'];
+const SEPARATE_STACKS = 'That option deploys separate stacks, which do not have the data of these';
 
 async function describeOtherValues(
   stacks: readonly StackTarget[],
   request: ProjectRequest,
   found: ProjectTarget,
 ): Promise<readonly string[]> {
-  const { project } = found.loaded;
+  const { project, isOnlyLocal } = found.loaded;
   const choice = project.choices.find(({ kind }) => kind === 'configuration');
   if (choice === undefined) return [];
   const file = join(project.directory, choice.subject);
   const { environment = '' } = project;
   const others = choice.alternatives ?? [];
   const isDefault = choice.chosen === environment;
-  const names = (found.stack ?? found.app) ? await listOtherValues(stacks, request, found) : [];
+  // Local settings apply without an option, and state nothing about the stacks.
+  const statesValues = (found.stack ?? found.app) && (isDefault || !isOnlyLocal);
+  const names = statesValues ? await listOtherValues(stacks, request, found) : [];
   if (names.length > 0) {
     const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
     const option = isDefault
@@ -52,6 +56,7 @@ async function describeOtherValues(
       : `--config ${quoteShellWord(file)}`;
     return [
       `The project of ${file} gives other values for ${names.slice(0, NAMES_SHOWN).join(', ')}${more}. To use them, add ${option}`,
+      ...(names.some((name) => STACK_IDENTITY.includes(name)) ? [SEPARATE_STACKS] : []),
     ];
   }
   return isDefault || others.length === 0

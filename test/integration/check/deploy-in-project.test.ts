@@ -115,8 +115,38 @@ test('without --environment, deploy takes only the images, and names the other v
   assert.equal(result.runtime.kind, 'simulation');
   assert.match(
     overcast(['deploy', 'web.yml', '--ephemeral'], join(directory, 'infra')).stderr,
-    /other values for the stack name, the Region, parameter Memory\. To use them, add --environment dev/,
+    /other values for the stack name, the Region, parameter Memory\. To use them, add --environment dev\nThat option deploys separate stacks/,
   );
+});
+
+test('other values name separate stacks only if the name or the place differs', (t) => {
+  const directory = writeProjectFolder(t, {
+    ...FILES,
+    'overcast-cfn.yml':
+      'stacks:\n  web: { template: infra/web.yml, parameters: { Memory: 1024 } }\n',
+  });
+  const { stderr } = overcast([...DEPLOY, '--region', 'eu-west-1'], directory);
+  assert.match(stderr, /other values for parameter Memory\. To use them, add --config/);
+  assert.doesNotMatch(stderr, /separate stacks/);
+});
+
+test('settings that a step prints add no advice to use another option', (t) => {
+  const script =
+    'aws cloudformation deploy --template-file infra/web.yml --stack-name shop --region eu-west-1 --parameter-overrides Memory=1024\n';
+  const blocks = [
+    'containers:\n  web:\n    environment: { MODE: test }\n',
+    'images: [{ image: web, dockerfile: app/Dockerfile }]\n',
+    'serverImages: { "postgres:16": "pgvector/pgvector:pg16" }\n',
+  ];
+  const print = (config: string) =>
+    overcast(
+      DEPLOY,
+      writeProjectFolder(t, { ...FILES, 'deploy.sh': script, 'overcast-cfn.yml': config }),
+    ).stderr;
+  for (const block of blocks) assert.doesNotMatch(print(block), /--config|were not read/, block);
+  assert.match(print('region: us-west-2\n'), /add --config/);
+  const environments = 'environments: { dev: {}, prod: { region: us-west-2 } }\n';
+  assert.match(print(blocks[0] + environments), /has values for .*prod\. .* --environment <name>/);
 });
 
 test('options take precedence over the environment, in deploy and in diff', (t) => {
