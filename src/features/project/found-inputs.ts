@@ -31,8 +31,14 @@ export async function addFoundInputs(
 }
 
 const NAMES_SHOWN = 5;
-const STACK_IDENTITY = ['the stack name', 'the account', 'the Region'];
-const SEPARATE_STACKS = 'That option deploys separate stacks, which do not have the data of these';
+const SEPARATE_STACKS = 'separate stacks, without the data of the current ones';
+
+/** The settings that no option gives, and that the project would change. Values can be secret. */
+interface OtherValues {
+  readonly names: readonly string[];
+  /** Whether the stack name, the account or the Region differs. */
+  readonly isSeparate: boolean;
+}
 
 async function describeOtherValues(
   stacks: readonly StackTarget[],
@@ -48,7 +54,9 @@ async function describeOtherValues(
   const isDefault = choice.chosen === environment;
   // Local settings apply without an option, and state nothing about the stacks.
   const statesValues = (found.stack ?? found.app) && (isDefault || !isOnlyLocal);
-  const names = statesValues ? await listOtherValues(stacks, request, found) : [];
+  const { names, isSeparate } = statesValues
+    ? await findOtherValues(stacks, request, found)
+    : { names: [], isSeparate: false };
   if (names.length > 0) {
     const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
     const option = isDefault
@@ -56,20 +64,22 @@ async function describeOtherValues(
       : `--config ${quoteShellWord(file)}`;
     return [
       `The project of ${file} gives other values for ${names.slice(0, NAMES_SHOWN).join(', ')}${more}. To use them, add ${option}`,
-      ...(names.some((name) => STACK_IDENTITY.includes(name)) ? [SEPARATE_STACKS] : []),
+      ...(isSeparate ? [`That option deploys ${SEPARATE_STACKS}`] : []),
     ];
   }
   return isDefault || others.length === 0
     ? []
-    : [`${file} has values for ${others.join(', ')}. To use them, add --environment <name>`];
+    : [
+        `${file} has values for ${others.join(', ')}. To use them, add --environment <name>`,
+        `An environment with another stack name, account or Region deploys ${SEPARATE_STACKS}`,
+      ];
 }
 
-/** Names the settings that no option gives, and that the project would change. Values can be secret. */
-async function listOtherValues(
+async function findOtherValues(
   stacks: readonly StackTarget[],
   request: ProjectRequest,
   found: ProjectTarget,
-): Promise<readonly string[]> {
+): Promise<OtherValues> {
   const options = toProjectOptions(found, request);
   const { parameters, parameterSources } = await readParameterValues(found);
   const isOtherPlace = (field: 'accountId' | 'region', value: string | undefined) =>
@@ -87,11 +97,13 @@ async function listOtherValues(
   // Containers get these without an option.
   const isLocal = (name: string) =>
     found.loaded.project.local?.settings.parameters.some((one) => one.name === name);
+  const isOtherName = options.stackName !== undefined && request.stackName === undefined;
+  const isOtherAccount = isOtherPlace('accountId', options.account);
+  const isOtherRegion = isOtherPlace('region', options.region);
   const differences = {
-    'the stack name':
-      options.stackName && request.stackName === undefined && !found.loaded.isOnlyLocal,
-    'the account': isOtherPlace('accountId', options.account),
-    'the Region': isOtherPlace('region', options.region),
+    'the stack name': isOtherName && !found.loaded.isOnlyLocal,
+    'the account': isOtherAccount,
+    'the Region': isOtherRegion,
     'the scenario': options.scenario && request.scenario === undefined,
     'the deploying role': options.roleArn && request.roleArn === undefined,
     'the ignored warnings': options.ignore.some((code) => !request.ignore?.includes(code)),
@@ -103,8 +115,11 @@ async function listOtherValues(
   const names = Object.keys({ ...parameters, ...parameterSources }).filter(
     (name) => isOtherValue(name) && !isLocal(name),
   );
-  return [
-    ...Object.entries(differences).flatMap(([name, differs]) => (differs ? name : [])),
-    ...names.map((name) => `parameter ${name}`),
-  ];
+  return {
+    names: [
+      ...Object.entries(differences).flatMap(([name, differs]) => (differs ? name : [])),
+      ...names.map((name) => `parameter ${name}`),
+    ],
+    isSeparate: isOtherName || isOtherAccount || isOtherRegion,
+  };
 }

@@ -149,6 +149,25 @@ test('settings that a step prints add no advice to use another option', (t) => {
   assert.match(print(blocks[0] + environments), /has values for .*prod\. .* --environment <name>/);
 });
 
+test('advice that leads to another stack says that its data is separate', (t) => {
+  const script =
+    'aws cloudformation deploy --template-file infra/web.yml --stack-name shop --parameter-overrides Memory=1024\n';
+  const local = '{ containers: { web: { environment: { MODE: test } } } }';
+  const configs = [
+    `environments: { dev: ${local} }\n`,
+    `defaultEnvironment: dev\nenvironments: { dev: ${local} }\n`,
+    'environments: { dev: { region: us-west-2 }, prod: {} }\n',
+  ];
+  for (const config of configs) {
+    const files = { ...FILES, 'deploy.sh': script, 'overcast-cfn.yml': config };
+    const directory = writeProjectFolder(t, files);
+    const { stderr } = overcast(DEPLOY, directory);
+    assert.match(stderr, /add --environment \S+\n.*separate stacks/, config);
+    const { result } = overcastJson([...DEPLOY, '--environment', 'dev'], directory);
+    assert.equal(result.stacks[0]?.stackName, 'shop', config);
+  }
+});
+
 test('options take precedence over the environment, in deploy and in diff', (t) => {
   const directory = writeProjectFolder(t, {
     'infra/web.yml': TEMPLATE,
