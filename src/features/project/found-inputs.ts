@@ -2,6 +2,7 @@
 
 import { getMember, quoteShellWord, UserError } from '../../base/common/index.ts';
 import { join } from '../../base/host/index.ts';
+import { readScenario } from '../../deploy/targets/scenario-input.ts';
 import type { StackTarget, Targets } from '../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
 import type { ProjectLocation, SearchArea } from './locate-project.ts';
@@ -21,7 +22,8 @@ export async function addFoundInputs(
   try {
     const found = await loadProjectTarget(request, location, folders);
     profiled = await addImages(stacks, request, found);
-    return { stacks: profiled, notes: await describeOtherValues(stacks, request, found) };
+    const load = (selected: ProjectRequest) => loadProjectTarget(selected, location, folders);
+    return { stacks: profiled, notes: await describeOtherValues(stacks, request, found, load) };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     const place = error.span ? ` (${error.span.file}:${error.span.line})` : '';
@@ -44,6 +46,7 @@ async function describeOtherValues(
   stacks: readonly StackTarget[],
   request: ProjectRequest,
   found: ProjectTarget,
+  load: (request: ProjectRequest) => Promise<ProjectTarget>,
 ): Promise<readonly string[]> {
   const { project, isOnlyLocal } = found.loaded;
   const choice = project.choices.find(({ kind }) => kind === 'configuration');
@@ -52,10 +55,13 @@ async function describeOtherValues(
   const { environment = '' } = project;
   const others = choice.alternatives ?? [];
   const isDefault = choice.chosen === environment;
+  // A named environment also selects commands and values, so the note reads the project as its option does.
+  const advised = isDefault ? { ...request, environment } : request;
+  const target = isDefault ? await load(advised) : found;
   // Local settings apply without an option, and state nothing about the stacks.
-  const statesValues = (found.stack ?? found.app) && (isDefault || !isOnlyLocal);
+  const statesValues = (target.stack ?? target.app) && (isDefault || !isOnlyLocal);
   const { names, isSeparate } = statesValues
-    ? await findOtherValues(stacks, request, found)
+    ? await findOtherValues(stacks, advised, target)
     : { names: [], isSeparate: false };
   if (names.length > 0) {
     const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
@@ -98,13 +104,14 @@ async function findOtherValues(
   const isLocal = (name: string) =>
     found.loaded.project.local?.settings.parameters.some((one) => one.name === name);
   const isOtherName = options.stackName !== undefined && request.stackName === undefined;
-  const isOtherAccount = isOtherPlace('accountId', options.account);
-  const isOtherRegion = isOtherPlace('region', options.region);
+  const scenario = request.scenario === undefined ? readScenario(options.scenario) : undefined;
+  const isOtherAccount = isOtherPlace('accountId', options.account ?? scenario?.account);
+  const isOtherRegion = isOtherPlace('region', options.region ?? scenario?.region);
   const differences = {
-    'the stack name': isOtherName && !found.loaded.isOnlyLocal,
+    'the stack name': isOtherName,
     'the account': isOtherAccount,
     'the Region': isOtherRegion,
-    'the scenario': options.scenario && request.scenario === undefined,
+    'the scenario': scenario !== undefined,
     'the deploying role': options.roleArn && request.roleArn === undefined,
     'the ignored warnings': options.ignore.some((code) => !request.ignore?.includes(code)),
     'the waivers': options.waivers && 'strict' in request,

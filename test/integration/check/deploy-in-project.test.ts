@@ -168,6 +168,55 @@ test('advice that leads to another stack says that its data is separate', (t) =>
   }
 });
 
+test('the note on other values describes what its option deploys', (t) => {
+  const command = (name: string, stage: string) =>
+    `aws cloudformation deploy --template-file infra/web.yml --stack-name ${name} --parameter-overrides Stage=${stage}\n`;
+  const template = `${TEMPLATE.replace('Parameters:\n', '$&  Stage: { Type: String, Default: dev }\n')}  Stage: { Value: !Ref Stage }\n`;
+  const scripts = [
+    command('web', 'prod') + command('shop-dev', 'dev'),
+    command('shop-prod', 'prod') + command('web', 'dev'),
+    command('shop', 'qa'),
+    'aws cloudformation deploy --template-file infra/web.yml --stack-name web\n',
+  ];
+  const ignore = '{ ignore: [DOWNTIME] }';
+  const configs = [
+    ...['dev', 'prod'].map(
+      (name) => `defaultEnvironment: ${name}\nenvironments: { ${name}: ${ignore} }`,
+    ),
+    'defaultEnvironment: dev\nenvironments: { dev: { scenario: account.yml } }',
+    'scenario: region.yml',
+  ];
+  const seen = new Set<boolean>();
+  for (const script of scripts)
+    for (const config of configs) {
+      const directory = writeProjectFolder(t, {
+        // An ECR image would imply another Region in every case.
+        'infra/web.yml': template.replace(IMAGE, 'example/web:1'),
+        'deploy.sh': script,
+        'overcast-cfn.yml': config,
+        'region.yml': 'region: eu-west-1\n',
+        'account.yml': "account: '444455556666'\n",
+      });
+      const deploy = (options: readonly string[]) => {
+        const [stack] = overcastJson([...DEPLOY, ...options], directory).result.stacks;
+        return {
+          identity: stack.stackId.replace(/\/[^/]+$/, ''),
+          outputs: JSON.stringify(stack.outputs),
+        };
+      };
+      const { stderr } = overcast(DEPLOY, directory);
+      const [, option = ''] = /To use them, add (.+)/.exec(stderr) ?? [];
+      const [before, after] = [deploy([]), deploy(option.split(' '))];
+      assert.deepEqual(
+        [/separate stacks/.test(stderr), /parameter Stage/.test(stderr)],
+        [before.identity !== after.identity, before.outputs !== after.outputs],
+        `${script}${config}\n${stderr}`,
+      );
+      seen.add(before.identity === after.identity);
+    }
+  assert.equal(seen.size, 2);
+});
+
 test('options take precedence over the environment, in deploy and in diff', (t) => {
   const directory = writeProjectFolder(t, {
     'infra/web.yml': TEMPLATE,
