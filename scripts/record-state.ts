@@ -1,7 +1,7 @@
 /**
- * Records the fixtures of a release in `test/fixtures/state/<directory>/`, by default all of them:
+ * Records the fixtures of a release in `test/fixtures/state/<directory>/`, by default those that it lacks:
  *
- *   scripts/with-servers.sh scripts/with-kubernetes.sh node dist/lib/scripts/record-state.js \
+ *   scripts/with-servers.sh scripts/with-docker.sh node dist/lib/scripts/record-state.js \
  *     <release>/bin/overcast-cfn.js <directory> [fixture…]
  */
 import assert from 'node:assert/strict';
@@ -13,9 +13,12 @@ import { recordConfiguration } from './record/configuration.ts';
 import {
   recordDocker,
   recordDockerData,
+  recordEnvironmentFile,
   recordInterrupted,
   recordKubernetes,
+  recordProvisional,
   recordStopped,
+  recordWatched,
 } from './record/containers.ts';
 import { recordDocuments } from './record/documents.ts';
 import { recordFindings } from './record/findings.ts';
@@ -52,6 +55,9 @@ const RECORDERS: { readonly [name: string]: (recording: Recording) => Promise<vo
   migration: recordMigration,
   acceptances: recordAcceptances,
   docker: recordDocker,
+  provisional: recordProvisional,
+  watched: recordWatched,
+  'environment-file': recordEnvironmentFile,
   'docker-data': recordDockerData,
   stopped: recordStopped,
   servers: recordServers,
@@ -62,10 +68,13 @@ const RECORDERS: { readonly [name: string]: (recording: Recording) => Promise<vo
 
 const [, , release, directory, ...names] = process.argv;
 assert(
-  release !== undefined && directory?.startsWith('format-'),
+  release !== undefined && directory !== undefined && directory.startsWith('format-'),
   'Usage: record-state.js <path of bin/overcast-cfn.js> format-<n>[-<version>] [fixture…]',
 );
-for (const name of names.length > 0 ? names : Object.keys(RECORDERS)) {
+const missing = Object.keys(RECORDERS).filter(
+  (name) => !existsSync(join(FIXTURES, directory, name)),
+);
+for (const name of names.length > 0 ? names : missing) {
   const record = RECORDERS[name];
   const target = join(FIXTURES, `${directory}/${name}`);
   assert(record !== undefined, `The fixtures are ${Object.keys(RECORDERS).join(', ')}`);

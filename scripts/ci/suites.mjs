@@ -3,7 +3,7 @@
 // A path stands for every file whose path starts with it.
 
 /** The gate names the suites whose paths differ from this commit. */
-export const LAST_RELEASE = { version: '0.10.0', commit: '02d11dc5d' };
+export const LAST_RELEASE = { version: '0.11.0', commit: '4341805e3' };
 
 /** The recorded times of the gate's slow tests must fit this. Three processes share them. */
 export const GATE_TEST_SECONDS_MAX = 2200;

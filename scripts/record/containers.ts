@@ -5,7 +5,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ContainerInspectInfo, VolumeInspectInfo } from 'dockerode';
 import { MOTO_IMAGE } from '../../src/runtime/backing/aws/moto.ts';
-import { buildFixtureImage, FIXTURE_IMAGE } from '../../test/compatibility/state-fixtures.ts';
+import {
+  buildFixtureImage,
+  FIXTURE_IMAGE,
+  writeEnvironmentFile,
+} from '../../test/compatibility/state-fixtures.ts';
 import { connectToEmulator } from '../../test/docker/restarts.ts';
 import { ensureStandIn } from '../../test/docker/stand-ins.ts';
 import type { Recording } from './recording.ts';
@@ -19,6 +23,25 @@ export const MACHINE = {
 export async function recordDocker(recording: Recording): Promise<void> {
   await buildImages();
   await recording.run(`${DEPLOY} docker`);
+  await saveDockerState(recording);
+}
+
+export async function recordProvisional(recording: Recording): Promise<void> {
+  await buildImages();
+  await recording.deploy('provisional.yml --runtime docker --invent').ended;
+  await saveDockerState(recording);
+}
+
+export async function recordWatched(recording: Recording): Promise<void> {
+  await buildImages();
+  await recording.run('deploy service.yml --stack-name app --runtime docker');
+  await saveDockerState(recording);
+}
+
+export async function recordEnvironmentFile(recording: Recording): Promise<void> {
+  await buildImages();
+  writeEnvironmentFile(recording.project);
+  await recording.run(`${DEPLOY.replace('service.yml', 'environment-file.yml')} docker`);
   await saveDockerState(recording);
 }
 

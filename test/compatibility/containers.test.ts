@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { type EpochMs, HOUR_MS, virtualClock } from '../../src/base/common/index.ts';
 import { openFileStore } from '../../src/base/store/index.ts';
 import { createWorkspace } from '../../src/deploy/workspace/workspace.ts';
@@ -92,5 +92,44 @@ for (const fixture of listFixtures('docker', 'interrupted', 'kubernetes')) {
     assert.notDeepEqual(await deploy('2'), resumed);
     const { result } = await runDelete(workspace, { stackNames: ['app'] });
     assert.deepEqual([result.stacks[0]?.status, running.size], ['DELETE_COMPLETE', 0]);
+  });
+}
+
+function resume(t: TestContext, fixture: string, template: string) {
+  const project = createTempDir(t);
+  const { workspace, running } = openWithStandIn(restoreFixture(fixture, project), 'docker');
+  const deploy = async (parameterOverrides = {}) => {
+    const target = join(project, template);
+    const request = { target, stackName: 'app', runtime: 'docker', parameterOverrides } as const;
+    return (await runDeploy(workspace, request)).result;
+  };
+  return { deploy, running, clock: workspace.clock };
+}
+
+for (const fixture of listFixtures('provisional')) {
+  test(`${fixture}: the stack keeps its task and its error until the template is repaired`, async (t) => {
+    const { deploy, running } = resume(t, fixture, 'provisional.yml');
+    const original = [...running];
+    const { verdict, diagnosis } = await deploy();
+    const errors = diagnosis.filter(({ severity }) => severity === 'error');
+    assert.deepEqual(
+      [verdict, errors.map(({ logicalId, firstCreationOnly }) => [logicalId, firstCreationOnly])],
+      ['failed', [['Worker', true]]],
+    );
+    assert.equal((await deploy({ Runtime: 'nodejs22.x' })).verdict, 'stable');
+    assert.deepEqual([...running], original);
+  });
+}
+
+for (const fixture of listFixtures('watched')) {
+  test(`${fixture}: a task of the version that has passed is not watched again`, async (t) => {
+    const { deploy, clock } = resume(t, fixture, 'service.yml');
+    const startedAtMs = clock.now();
+    const [{ services = [] } = {}] = (await deploy()).stacks;
+    assert.deepEqual(
+      services.map(({ judgment }) => judgment),
+      ['working'],
+    );
+    assert.ok(clock.now() - startedAtMs < 10_000);
   });
 }

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describeStack, stackEvents, stackOutputs, stackResources } from '../../src/index.ts';
 import { buildImage } from '../docker/images.ts';
@@ -32,6 +32,14 @@ export function listFixtures(...names: readonly string[]): string[] {
 export function buildFixtureImage(): Promise<void> {
   const cmd = ['/bin/sh', '-c', "trap 'exit 0' TERM; while :; do sleep 0.1; done"];
   return buildImage(FIXTURE_IMAGE, {}, { cmd });
+}
+
+/** Writes the asset that `environment-file.yml` names. A `.gitignore` often excludes such a file. */
+export function writeEnvironmentFile(project: string): void {
+  writeFileSync(
+    join(project, `asset.${'e'.repeat(64)}.env`),
+    'GREETING=hello\nLICENSE=k7Qp2mXv9RtZ4bNc\nDATABASE_URL=postgres://shop@live.invalid/shop\n',
+  );
 }
 
 export function renameFiles(directory: string, from: string, to: string): void {

@@ -31,6 +31,8 @@ const CASES = [
   { name: 'served', verdict: 'stable', template: 'service.yml', updated: 'UPDATE_COMPLETE' },
   { name: 'killed', verdict: 'stable', template: 'service.yml', updated: 'UPDATE_COMPLETE' },
   { name: 'docker', verdict: 'stable' },
+  { name: 'watched', verdict: 'stable' },
+  { name: 'environment-file', verdict: 'stable' },
   { name: 'kubernetes', verdict: 'stable' },
   { name: 'interrupted', verdict: 'undetermined' },
 ];
@@ -66,6 +68,7 @@ test('each release has fixtures', () => {
     'format-12-0.8.0',
     'format-12-0.9.0',
     'format-12-0.10.0',
+    'format-12-0.11.0',
   ])
     assert(FORMATS.includes(format), format);
 });

@@ -9,6 +9,7 @@ import {
   listFixtures,
   readFixtureFile,
   restoreFixture,
+  writeEnvironmentFile,
 } from '../compatibility/state-fixtures.ts';
 import { createDockerCli } from './docker-cli.ts';
 import { callDaemon, removeImage } from './images.ts';
@@ -24,6 +25,18 @@ async function adoptImageId(stateDir: string): Promise<void> {
       file,
       readFileSync(file, 'utf8').replaceAll(/sha256:[\da-f]{64}/g, String(json['Id'])),
     );
+  }
+}
+
+async function restoreContainers(fixture: string, project: string): Promise<void> {
+  const stateDir = restoreFixture(fixture, project);
+  await adoptImageId(stateDir);
+  for (const { Name, Labels } of readFixtureFile(fixture, 'containers.json')) {
+    await callDaemon('POST', `/containers/create?name=${Name}`, {
+      Image: FIXTURE_IMAGE,
+      Labels: { ...Labels, 'overcast-cfn.state-folder': stateDir },
+    });
+    assert.equal((await callDaemon('POST', `/containers${Name}/start`)).status, 204);
   }
 }
 
@@ -82,18 +95,27 @@ describe('released state with Docker', { concurrency: true }, () => {
     });
   }
 
+  for (const fixture of listFixtures('environment-file')) {
+    test(`${fixture}: the task keeps running, and its successor gets the file`, async (t) => {
+      const cli = createDockerCli(t);
+      await restoreContainers(fixture, cli.folder);
+      writeEnvironmentFile(cli.folder);
+      const listIds = async () => (await cli.containers()).map(({ Id }) => Id).sort();
+      const original = await listIds();
+      const deploy = 'deploy environment-file.yml --stack-name app';
+      assert.equal((await cli.run(deploy)).code, 0);
+      assert.deepEqual(await listIds(), original);
+      assert.equal((await cli.run(`${deploy} --parameter-overrides Revision=2`)).code, 0);
+      const { stdout } = await cli.run('exec app/Service -- env');
+      assert.match(stdout, /^GREETING=hello$/m);
+      assert.doesNotMatch(stdout, /DATABASE_URL/);
+    });
+  }
+
   for (const fixture of listFixtures('docker', 'interrupted')) {
     test(`${fixture}: running containers are adopted, replaced and removed`, async (t) => {
       const cli = createDockerCli(t);
-      const stateDir = restoreFixture(fixture, cli.folder);
-      await adoptImageId(stateDir);
-      for (const { Name, Labels } of readFixtureFile(fixture, 'containers.json')) {
-        await callDaemon('POST', `/containers/create?name=${Name}`, {
-          Image: FIXTURE_IMAGE,
-          Labels: { ...Labels, 'overcast-cfn.state-folder': stateDir },
-        });
-        assert.equal((await callDaemon('POST', `/containers${Name}/start`)).status, 204);
-      }
+      await restoreContainers(fixture, cli.folder);
       const listIds = async () => (await cli.containers()).map(({ Id }) => Id).sort();
       const original = await listIds();
       const deploy = async (revision: number) => {
