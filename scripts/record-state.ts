@@ -68,7 +68,7 @@ const RECORDERS: { readonly [name: string]: (recording: Recording) => Promise<vo
 
 const [, , release, directory, ...names] = process.argv;
 assert(
-  release !== undefined && directory !== undefined && directory.startsWith('format-'),
+  release !== undefined && directory?.startsWith('format-'),
   'Usage: record-state.js <path of bin/overcast-cfn.js> format-<n>[-<version>] [fixture…]',
 );
 const missing = Object.keys(RECORDERS).filter(

@@ -10,9 +10,14 @@ export function findOnlyStack(app: App, { stateDir, region, account }: CommonOpt
   );
   const [only, other] = names;
   if (only !== undefined && other === undefined) return only;
+  const isShared = new Set(names).size < names.length;
   throw new UserError(
     'InvalidOption',
     `A stack name is required because there are ${names.length} stacks`,
-    { hint: only ? `Specify one of ${names.join(', ')}.` : 'Deploy a stack first.' },
+    {
+      hint: only
+        ? `Specify one of ${[...new Set(names)].join(', ')}${isShared ? ', with --region or --account' : ''}.`
+        : 'Deploy a stack first.',
+    },
   );
 }

@@ -85,13 +85,26 @@ async function markIdleStacks(
   options: ReadOptions,
   { items }: Listing,
 ): Promise<Listing> {
-  const idle = await app.listIdleStacks(options);
-  for (const name of idle.filter((one) => items.some(({ StackName }) => StackName === one)))
-    options.note?.(`Stack ${name} is not running. Deploy it again to start it`);
+  // Stacks in different places can have one name.
+  const places = new Map(items.map((item) => [JSON.stringify(readPlace(item)), readPlace(item)]));
+  const idle = new Set<JsonObject>();
+  for (const [key, place] of places) {
+    const own = items.filter((item) => JSON.stringify(readPlace(item)) === key);
+    for (const name of await app.listIdleStacks({ ...options, ...place })) {
+      const named = own.filter(({ StackName }) => StackName === name);
+      const where = place.region ? ` in ${place.region}` : '';
+      if (named[0])
+        options.note?.(`Stack ${name}${where} is not running. Deploy it again to start it`);
+      for (const item of named) idle.add(item);
+    }
+  }
+  return { items: items.map((item) => (idle.has(item) ? { ...item, Running: false } : item)) };
+}
+
+function readPlace({ Region, Account }: JsonObject): Pick<ReadOptions, 'account' | 'region'> {
   return {
-    items: items.map((item) =>
-      idle.includes(String(item['StackName'])) ? { ...item, Running: false } : item,
-    ),
+    ...(Region && { region: String(Region) }),
+    ...(Account && { account: String(Account) }),
   };
 }
 

@@ -5,7 +5,7 @@ import type { Finding } from '../../base/findings/index.ts';
 import { startsWithPath } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { listAllStacks } from '../../runtime/world/index.ts';
-import { type DeployContext, resolveSettings, resolveTarget } from '../planning/plan-stacks.ts';
+import { addSavedValues, type DeployContext, resolveSettings } from '../planning/plan-stacks.ts';
 import { predictDeploy } from '../prediction/predict.ts';
 import { selectTrialStacks, type TrialBaseline } from '../prediction/trial-stacks.ts';
 import { seedWorld } from '../seeding/seed-world.ts';
@@ -44,7 +44,7 @@ export async function repeatTrial(
   const { seed, scenario } = resolveSettings(start, changed);
   const request = { ...context.request, seed: deriveSeed(`after ${seed}`) };
   const all = selectTrialStacks(baseline, [changed.stackName], listStacks(changed)).simulated;
-  const resolve = (target: StackTarget) => resolveTarget(start, target);
+  const resolve = (target: StackTarget) => addSavedValues(start, target);
   const move = createMover(original, listStacks(original).map(resolve), scenario);
   const own = renameStack(move(resolve(changed)));
   const moved = all.map((target) => (target === changed ? own : move(resolve(target))));

@@ -5,7 +5,7 @@ import { jsonEquals } from '../../base/common/index.ts';
 import { type Finding, identifyProblem, isErrorFinding } from '../../base/findings/index.ts';
 import { parseTemplate } from '../../input/template/index.ts';
 import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';
-import { type DeployContext, resolveTarget } from '../planning/plan-stacks.ts';
+import { addSavedValues, type DeployContext } from '../planning/plan-stacks.ts';
 import type { PredictedRun } from '../prediction/predict.ts';
 import { createTrialRunner, type TrialRunner } from '../prediction/trial-runner.ts';
 import { selectTrialStacks, type TrialBaseline } from '../prediction/trial-stacks.ts';
@@ -75,7 +75,7 @@ export async function addFixesToStacks(
     // A trial of its own could not verify the fix for a copy either.
     const isFutile = first.tried?.suggestedFix && isCopy(first.target, target);
     if (first.tried && (isFutile || spare <= 0)) {
-      const { parameters } = resolveTarget({ ...context, tx: before }, target);
+      const { parameters } = addSavedValues({ ...context, tx: before }, target);
       const toAttempts = (one: Finding) => listAttempts(one, target, parameters, targets);
       const suggested = await suggestSameFix(first.tried, findings, toAttempts);
       if (suggested) return suggested;
@@ -142,7 +142,7 @@ async function addWarningFixes(
         findings: isFixed ? filterByStack(target, { results, findings }).findings : [],
       };
     };
-    const { parameters } = resolveTarget({ ...context, tx: before }, target);
+    const { parameters } = addSavedValues({ ...context, tx: before }, target);
     const remedies = (warning.remedies ?? []).filter(({ succeedsIf }) => succeedsIf);
     const options = { attempts: ATTEMPTS_PER_WARNING, parameters, before: all, targets };
     const repeat = (passed: PassedTrial) => repeatTrial(context, baseline, listStacks, passed);
@@ -185,7 +185,7 @@ function searchStack(
 ): Promise<readonly Finding[]> {
   const { before, targets, stable } = baseline;
   const { timing = 'local' } = context.request;
-  const { parameters } = resolveTarget({ ...context, tx: before }, target);
+  const { parameters } = addSavedValues({ ...context, tx: before }, target);
   const listStacks = (changed: StackTarget) => replaceTarget(targets, target, changed);
   const runWith = async (changed: StackTarget): Promise<TrialRun> => {
     const run = async (preset: Timing): Promise<TrialRun> => {

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { formatCommandLine, quoteShellWord } from '../../base/common/index.ts';
+import { formatCommandLine, getMember, quoteShellWord } from '../../base/common/index.ts';
 import { existsSync, join } from '../../base/host/index.ts';
 import { maskNoEcho } from '../../input/language/index.ts';
 import type { DecisiveAssumption, NextStep } from '../../output/result/index.ts';
@@ -9,6 +9,7 @@ import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import type { ResolvedDeploy } from '../requests/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
+import { getDeclarations } from '../workspace/stored-parameters.ts';
 
 interface StepContext extends DeployContext {
   /** Set if Docker was tried, and it is not available or cannot build. */
@@ -18,6 +19,7 @@ interface StepContext extends DeployContext {
 }
 
 type Report = StackReport & Partial<Pick<StackOutcome, 'plan' | 'settings'>>;
+type Declaration = readonly [name: string, parameter: { readonly noEcho?: boolean }];
 type Step = Omit<NextStep, 'command'>;
 
 const RUN_APPLICATION = 'build and run your application (needs Docker)';
@@ -67,7 +69,25 @@ export function extendCommand(
   done: readonly Report[],
   options: readonly string[],
 ): string | undefined {
-  return canPrint(request, done) ? formatCommand(request.command ?? [], options) : undefined;
+  const declared = done.flatMap(({ compiled }) => Object.entries(compiled?.model.parameters ?? {}));
+  return canPrint(request, declared) ? formatCommand(request.command ?? [], options) : undefined;
+}
+
+/** Like `extendCommand`, for a stack that is not planned yet. Drops the `replaced` options. */
+export function rewriteCommand(
+  request: ResolvedDeploy,
+  target: StackTarget,
+  options: readonly string[],
+  replaced: readonly string[] = [],
+): string | undefined {
+  const declared = Object.entries(getDeclarations(target)).map(
+    ([name, one]): Declaration => [
+      name,
+      { noEcho: /^true$/i.test(String(getMember(one, 'NoEcho'))) },
+    ],
+  );
+  const { command = [] } = request;
+  return canPrint(request, declared) ? formatCommand(command, options, replaced) : undefined;
 }
 
 /** Whether the same command would work in an empty account. */
@@ -196,10 +216,9 @@ function suggestDockerfile(
   };
 }
 
-function canPrint(request: ResolvedDeploy, done: readonly Report[]): boolean {
+function canPrint(request: ResolvedDeploy, declared: readonly Declaration[]): boolean {
   const { command, target, base, baseParameters, parameterOverrides } = request;
   if (command === undefined || target === '-' || base === '-') return false;
-  const declared = done.flatMap(({ compiled }) => Object.entries(compiled?.model.parameters ?? {}));
   const isPublic = (key: string) => {
     const matches = declared.filter(([name]) => name === key.slice(key.lastIndexOf(':') + 1));
     return matches.length > 0 && matches.every(([, { noEcho }]) => !noEcho);
@@ -212,10 +231,15 @@ function canPrint(request: ResolvedDeploy, done: readonly Report[]): boolean {
 }
 
 /** Drops the options that the new ones replace, and keeps what follows `--` last. */
-function formatCommand(argv: readonly string[], options: readonly string[]): string {
+function formatCommand(
+  argv: readonly string[],
+  options: readonly string[],
+  dropped: readonly string[] = [],
+): string {
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
   const isUnsaved = options.includes('--ephemeral') || options.includes('--from-aws');
   const replaced = [
+    ...dropped,
     ...(isUnsaved ? ['--state-dir'] : []),
     ...(options.includes('--runtime') ? ['--runtime'] : []),
   ];

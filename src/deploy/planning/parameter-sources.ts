@@ -9,17 +9,6 @@ export interface LinkedTarget extends StackTarget {
   readonly doubtedDefaults?: readonly string[];
   /** The names of the stacks to deploy first. */
   readonly dependsOn?: readonly string[];
-  /** Parameters that take an output of one of those stacks. */
-  readonly parameterSources?: {
-    readonly [parameter: string]: {
-      readonly stack: string;
-      readonly output: string;
-      /** Further outputs of the stack, which form a list with the first. */
-      readonly more?: readonly string[];
-      /** Set if only the names suggest the link. */
-      readonly isGuess?: true;
-    };
-  };
   /** See `ProjectStack`. */
   readonly isAttached?: true;
   /** Set if the template is reduced to those of its attachments that need none of these resources. */

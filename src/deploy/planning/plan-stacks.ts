@@ -18,11 +18,13 @@ import { reportRejection } from '../documents/rejection.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import type { ReusedReports } from '../documents/reused-reports.ts';
 import type { ResolvedDeploy } from '../requests/index.ts';
+import { runsStage } from '../requests/purpose.ts';
 import type { FunctionRunner } from '../seeding/run-functions.ts';
 import { parseAwsEndpoint } from '../targets/aws-endpoint.ts';
 import { resolveScenarioImages } from '../targets/scenario-images.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { applyBaseOrigins } from '../workspace/base-parameters.ts';
+import { toStoredSource } from '../workspace/stack-source.ts';
 import {
   applyPreviousPlaceholders,
   applyPreviousValues,
@@ -187,7 +189,7 @@ export function expandNestedRejections(
 }
 
 /** Fills in the values that the deployed stack retains. */
-export function resolveTarget(context: DeployContext, target: StackTarget): StackTarget {
+export function addSavedValues(context: DeployContext, target: StackTarget): StackTarget {
   const { world } = getSession(context, target);
   const { scenario, substitutions } = resolveSettings(context, target);
   const files = { ...target.files, ...(substitutions && { substitutions }) };
@@ -212,7 +214,7 @@ export function resolveTarget(context: DeployContext, target: StackTarget): Stac
 
 export function toPlanArguments(context: DeployContext, target: StackTarget) {
   const { world, registry } = getSession(context, target);
-  const withStored = resolveTarget(context, target);
+  const withStored = addSavedValues(context, target);
   const invent = context.request.invent || target.invents === true;
   const { capabilities, disableRollback, onFailure, execute } = context.request;
   const rollbackDisabled = disableRollback || onFailure === 'DO_NOTHING' || !execute;
@@ -246,6 +248,8 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
     ...target.files.substitutions,
     ...(Object.keys(images).length > 0 && { images }),
   };
+  const isSaved = runsStage(request, 'saved-sources') && !request.ephemeral;
+  const source = isSaved ? toStoredSource(context.tx, request, target) : stored?.source;
   return {
     runtime: kind,
     timing: deployed?.timing ?? request.timing ?? 'local', // Fixed at creation.
@@ -262,6 +266,7 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
     ...(formerOutputs && { formerOutputs }),
     ...(target.assembly && { assembly: target.assembly }),
     ...((target.isAdded ?? (target.isDependency && stored?.isAdded)) && { isAdded: true }),
+    ...(source && { source }),
     ...(request.purpose?.kind === 'project-deploy' && { hasProjectSettings: true }),
     ...((request.assumeExisting ?? target.existsOnAws ?? stored?.existing)
       ? { existing: { ...stored?.provisional, ...stored?.existing } }

@@ -9,15 +9,20 @@ import { readContextSubnets } from '../../input/assembly/index.ts';
 import type { SetupHints } from '../../input/discovery/index.ts';
 import type { StackEntry } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
+import type { StackSource } from '../../runtime/world/index.ts';
 import type { DeployRequest } from '../requests/index.ts';
 import { addGivenImages, markUnusedImages } from './given-images.ts';
 import { addImageProfiles, describeUnusedDockerfiles } from './image-profiles.ts';
 import { addLookedUpParameters } from './looked-up-parameters.ts';
+import type { ProjectValues } from './resolve-target.ts';
 import { openTargets, type StackTarget, type TargetOptions, type Targets } from './targets.ts';
 
 /** What the project of a target says about its stacks. Only the public `deploy` and `diff` have it. */
 export interface ProjectInputs {
-  addValues?(stacks: readonly StackTarget[], options: TargetOptions): Promise<Targets['stacks']>;
+  /** The options of the command, before those of the project were added. */
+  readonly given?: StackSource['options'];
+  /** @throws UserError if a source of the values is malformed */
+  readValues?(): ProjectValues;
   addImages(stacks: readonly StackTarget[]): Promise<Targets>;
   /** Reads the whole project. Returns undefined, after a note, if that fails. */
   openForDocker(): Promise<DockerProject | undefined>;
@@ -83,19 +88,23 @@ export async function openApp(
       hint: 'Context applies when a CDK app runs. Specify the directory of cdk.json, or add --app.',
     });
   }
-  const opened = hasApp ? await synthesizeApp(options, scenario) : openTargets(options, scenario);
   const { project } = options;
+  const all = { ...options, projectValues: project?.readValues?.() };
+  const opened = hasApp ? await synthesizeApp(all, scenario) : openTargets(all, scenario);
   const declared = options.ignoresUndeclared ? omitUndeclared(opened) : opened;
-  const valued = (await project?.addValues?.(declared.stacks, options)) ?? declared.stacks;
   // A parameter that names an image matters only with a base or with the project's builds.
   const named = { ...options, parameterOverrides: {} };
-  const stacks = markUnusedImages(named, await addGivenImages(valued, named));
+  const stacks = markUnusedImages(named, await addGivenImages(declared.stacks, named));
   const profiled = await addImageProfiles(stacks, options);
   const found = (await project?.addImages(profiled)) ?? { stacks: profiled, notes: [] };
   return {
     ...opened,
     stacks: found.stacks,
-    notes: [...declared.notes, ...describeUnusedDockerfiles(valued, options), ...found.notes],
+    notes: [
+      ...declared.notes,
+      ...describeUnusedDockerfiles(declared.stacks, options),
+      ...found.notes,
+    ],
   };
 }
 

@@ -1,7 +1,5 @@
-import { basename, dirname, extname } from 'node:path';
+import { dirname } from 'node:path';
 import {
-  DEFAULT_ACCOUNT,
-  DEFAULT_REGION,
   type Environment,
   getPartition,
   indexOrigins,
@@ -11,13 +9,13 @@ import {
   mayBeCutShort,
   normalizePlatform,
   type Origin,
-  type Origins,
   reportInput,
   type StandIn,
+  toObject,
   UserError,
 } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
-import { existsSync, join, resolve, statSync } from '../../base/host/index.ts';
+import { join, statSync } from '../../base/host/index.ts';
 import type { ResourceToImport } from '../../cloudformation/change-sets/index.ts';
 import {
   type ContextSubnets,
@@ -55,23 +53,30 @@ import { type AnnotationOptions, listAnnotationFindings } from './cdk/annotation
 import { toDisplayPath } from './display-path.ts';
 import type { TemplateFiles } from './included-files.ts';
 import { addLookedUpParameters } from './looked-up-parameters.ts';
-import { readParameters } from './parameters-file.ts';
 import { addPendingParameters } from './pending-parameters.ts';
 import type { PipelineDefinition } from './pipeline-definition.ts';
 import { listProjectTemplates } from './project-templates.ts';
 import { readText, suggestTemplateFile } from './read-text.ts';
+import {
+  omitValues,
+  type ProjectValues,
+  type ResolvedTarget,
+  resolveTarget,
+  type StackIdentity,
+  type StackValues,
+} from './resolve-target.ts';
 import { readResourcesToImport } from './resources-to-import.ts';
 
+export { resolveEnvironment, resolveStackName } from './resolve-target.ts';
 export { readScenario, readScenarioSource } from './scenario-input.ts';
 export { toDisplayPath };
 
 /** A stack to deploy: its template and inputs. */
-export interface StackTarget {
-  readonly stackName: string;
-  readonly place: Environment;
+export interface StackTarget extends StackIdentity, StackValues {
   readonly template: Template;
   readonly files: TemplateFiles;
-  readonly parameters: { readonly [name: string]: string };
+  /** The values of the project that the template does not declare. */
+  readonly ignoredParameters?: readonly string[];
   /** Parameters that keep their previous values. */
   readonly retainedParameters?: readonly string[];
   /** Parameters for which a real deployment may use a value that `check` could not read. */
@@ -167,8 +172,6 @@ export interface StackTarget {
   readonly pendingParameters?: readonly string[];
   /** Placeholder strings. Names that contain them are not validated. */
   readonly invented?: readonly string[];
-  /** Where the inputs come from, unless the options give them. */
-  readonly origins?: Origins;
   readonly standIns?: readonly StandIn[];
   /** If the stack visibly lacks a value: the inputs that its app missed, the likeliest first. */
   readonly unsetInputs?: readonly Origin[];
@@ -176,8 +179,6 @@ export interface StackTarget {
   readonly independentErrors?: readonly string[];
   /** For a nested stack: the parent resource that supplies its parameters. */
   readonly parentResource?: ParentStackResource;
-  /** Environment fields that the user left unset. An existing stack determines them. */
-  readonly unsetEnvFields?: readonly (keyof Environment)[];
   /** The settings of a stored plan, which replace those of the deployed stack. */
   readonly settings?: StackSettings;
   /** Environment fields that `--invent` chose. */
@@ -218,7 +219,7 @@ export type TargetOptions = WithDefaults<
   DiffRequest,
   Pick<DiffRequest, 'stacks' | 'parameterOverrides'>
 > &
-  AnnotationOptions;
+  AnnotationOptions & { readonly projectValues?: ProjectValues | undefined };
 
 export interface Targets {
   readonly stacks: readonly StackTarget[];
@@ -243,19 +244,12 @@ const STACK_NAME = /^[a-zA-Z][-a-zA-Z0-9]{0,127}$/;
 export function openTargets(options: TargetOptions, scenario: Scenario | undefined): Targets {
   // Every synthesis writes the manifest, also into a directory that does not exist yet.
   reportInput(join(options.target, 'manifest.json'));
-  const fromFile = readParameters(options.parametersFile, resolveStackName(options));
-  const parameters = { ...scenario?.parameters, ...fromFile.values, ...options.parameterOverrides };
-  const opened = openAll(options, scenario, parameters);
-  const source = options.parametersFile && toDisplayPath(options.parametersFile);
-  const origins = Object.keys(fromFile.values).flatMap((name): Origin | [] =>
-    source && !Object.hasOwn(options.parameterOverrides, name)
-      ? { kind: 'given', input: 'parameter', name, source }
-      : [],
+  const resolved = resolveTarget(options, scenario);
+  const opened = openAll(options, resolved, scenario?.world ?? {});
+  const stacks = addImageTokens(opened.stacks, options).map((stack) =>
+    stack.fromAssembly ? addLookedUpParameters(stack, options.target) : stack,
   );
-  const stacks = addImageTokens(opened.stacks, options)
-    .map((stack) => addOrigins(stack, origins))
-    .map((stack) => (stack.fromAssembly ? addLookedUpParameters(stack, options.target) : stack));
-  const notes = [...fromFile.notes, ...opened.notes];
+  const notes = [...resolved.notes, ...opened.notes];
   if (options.resourcesToImport === undefined) return { stacks, notes };
   if (options.importExistingResources) {
     const message = 'Cannot use --resources-to-import with --import-existing-resources';
@@ -309,17 +303,11 @@ export function openSelectedTargets(
   return stacks.filter(({ artifact }) => named.some(({ id }) => id === artifact?.id));
 }
 
-function openAll(
-  options: TargetOptions,
-  scenario: Scenario | undefined,
-  parameters: StackTarget['parameters'],
-): Targets {
-  const env = resolveEnvironment(options, scenario);
-  const world = scenario?.world ?? {};
-  const unsetEnvFields = listUnsetEnvFields(options, scenario);
-  if (options.templateBody === undefined && isFolder(options.target)) {
-    return openAssemblyTargets(options, { place: env, unsetEnvFields, parameters, world });
-  }
+function openAll(options: TargetOptions, resolved: ResolvedTarget, world: JsonObject): Targets {
+  const { identity, values, optionalParameters } = resolved;
+  const { stackName, place: env, unsetEnvFields } = identity;
+  if (options.templateBody === undefined && isFolder(options.target))
+    return openAssemblyTargets(options, { place: env, unsetEnvFields, values, world });
   if (options.stacks.length > 0) {
     throw new UserError(
       'InvalidOption',
@@ -330,7 +318,6 @@ function openAll(
     );
   }
   const template = readTemplate(options);
-  const stackName = resolveStackName(options);
   validateStackName(stackName);
   const tags = options.tags ?? {};
   const folder = options.target === '-' ? '.' : dirname(options.target);
@@ -345,38 +332,22 @@ function openAll(
   const isDerived = options.stackName === undefined;
   const invented = isDerived && isUnusualName(stackName, template, options) ? [stackName] : [];
   const settled = options.invent ? inferEnvironment(template, env, unsetEnvFields) : { place: env };
+  const declared = toObject(template.body['Parameters']);
+  const undeclared = optionalParameters.filter((name) => !Object.hasOwn(declared, name));
+  const ignoredParameters = undeclared.filter((name) => Object.hasOwn(values.parameters, name));
   const stack = {
-    stackName,
+    ...identity,
     ...settled,
-    unsetEnvFields,
     template,
     files,
-    parameters,
+    ...omitValues(values, undeclared),
+    ...(ignoredParameters.length > 0 && { ignoredParameters }),
     tags,
     invented,
   };
   const keepsTags = options.tags === undefined && ({ keepsTags: true } as const);
   const target = { ...stack, ...keepsTags, fromAssembly: false };
   return { stacks: addPendingParameters([target]), notes: [] };
-}
-
-/** Options take precedence over the scenario. */
-export function resolveEnvironment(
-  { account, region }: { readonly account?: string; readonly region?: string },
-  scenario?: Scenario,
-): Environment {
-  return {
-    accountId: account ?? scenario?.account ?? DEFAULT_ACCOUNT,
-    region: region ?? scenario?.region ?? DEFAULT_REGION,
-  };
-}
-
-function listUnsetEnvFields(
-  { account, region }: TargetOptions,
-  scenario: Scenario | undefined,
-): readonly (keyof Environment)[] {
-  const named = { region: region ?? scenario?.region, accountId: account ?? scenario?.account };
-  return (['region', 'accountId'] as const).filter((field) => named[field] === undefined);
 }
 
 /** For `--invent`: chooses an account and region that the template's mappings cover. */
@@ -394,8 +365,8 @@ function inferEnvironment(
   return { place: found, inventions };
 }
 
-interface SharedInputs
-  extends Required<Pick<StackTarget, 'place' | 'unsetEnvFields' | 'parameters'>> {
+interface SharedInputs extends Required<Omit<StackIdentity, 'stackName'>> {
+  readonly values: StackValues;
   readonly world: JsonObject;
 }
 
@@ -411,7 +382,10 @@ function openAssemblyTargets(options: TargetOptions, inputs: SharedInputs): Targ
   const lookedUp = readContextSubnets(options.target);
   const problems = readSynthesisProblems(options.target);
   const name = assembly.missingLookups.join(', ');
-  const origins = indexOrigins(name === '' ? [] : [{ kind: 'assumed', input: 'lookup', name }]);
+  const origins = {
+    ...indexOrigins(name === '' ? [] : [{ kind: 'assumed', input: 'lookup', name }]),
+    ...inputs.values.origins,
+  };
   const stacks = chosen.flatMap((artifact) => {
     const dependsOn = listTransitiveDependencies(artifact, assembly.stacks);
     const target = toAssemblyTarget(artifact, inputs, options.tags ?? {});
@@ -442,7 +416,7 @@ function listTransitiveDependencies(
 /** The app's environment takes precedence. Undeclared parameters are dropped. */
 function toAssemblyTarget(
   artifact: StackArtifact,
-  { place, unsetEnvFields, parameters: inputs, world }: SharedInputs,
+  { place, unsetEnvFields, values, world }: SharedInputs,
   tags: StackTarget['tags'],
 ): StackTarget {
   const { stackName, templateFile, account: accountId, region } = artifact;
@@ -450,7 +424,7 @@ function toAssemblyTarget(
   const template = parseTemplate(readText(templateFile, TARGET_HINT), toDisplayPath(templateFile));
   const declared = template.body['Parameters'];
   const names = isObject(declared) ? Object.keys(declared) : [];
-  const all = { ...artifact.assetParameters, ...artifact.parameters, ...inputs };
+  const all = { ...artifact.assetParameters, ...artifact.parameters, ...values.parameters };
   const parameters = Object.fromEntries(
     Object.entries(all).filter(([name]) => names.includes(name)),
   );
@@ -500,19 +474,6 @@ function readTemplate({ target, standardInput, templateBody }: TargetOptions): T
   if (target === '-') return parseTemplate(standardInput ?? '', 'standard input');
   const hint = suggestTemplateFile(target) ?? TARGET_HINT;
   return parseTemplate(readText(target, hint), toDisplayPath(target));
-}
-
-/** Defaults to the name of the file or CDK project, converted to a valid stack name. */
-export function resolveStackName({
-  stackName,
-  target,
-}: Pick<TargetOptions, 'stackName' | 'target'>) {
-  if (stackName !== undefined) return stackName;
-  if (target === '-') return 'stack';
-  const isProject = existsSync(join(target, 'cdk.json'));
-  const name = isProject ? basename(resolve(target)) : basename(target, extname(target));
-  const valid = name.replace(/[^-a-zA-Z0-9]+/g, '-').replace(/^[^a-zA-Z]+/, '');
-  return valid.slice(0, 128) || 'stack';
 }
 
 /** Applies the API's name pattern (CloudFormation rule T10). */

@@ -10,9 +10,9 @@ import type { EventRecord } from '../../base/events/index.ts';
 import type { Store } from '../../base/store/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { getLatestOperation, listAllStacks, type World } from '../../runtime/world/index.ts';
-import type { CommonOptions } from '../requests/index.ts';
+import type { ReadOptions } from '../requests/index.ts';
 import { resolveEnvironment } from '../targets/targets.ts';
-import { matchesEnvironment, selectEnvironment } from './stack-environment.ts';
+import { locateNamedStack } from './locate-stack.ts';
 import { loadWorlds } from './transaction.ts';
 import type { Workspace } from './workspace.ts';
 
@@ -21,17 +21,21 @@ export interface StateReader {
   /** The environments that match the options, the default first. */
   readonly environments: readonly [EnvironmentKey, ...EnvironmentKey[]];
   readonly store: Store<World>;
+  readonly options: ReadOptions;
 }
 
 /** Reads the last commit without taking the lock. */
-export function openReader({ store }: Workspace, options: CommonOptions): StateReader {
+export function openReader({ store }: Workspace, options: ReadOptions): StateReader {
   const worlds = loadWorlds(store);
   const defaultKey = toEnvironmentKey(resolveEnvironment(options));
   const all = worlds.flatMap(({ accounts }) => Object.keys(accounts) as EnvironmentKey[]);
-  const others = all.filter(
-    (key) => key !== defaultKey && matchesEnvironment(parseEnvironmentKey(key), options),
-  );
-  return { worlds, environments: [defaultKey, ...new Set(others)], store };
+  const others = all.filter((key) => {
+    const { accountId, region } = parseEnvironmentKey(key);
+    const isSelected =
+      (options.account ?? accountId) === accountId && (options.region ?? region) === region;
+    return isSelected && key !== defaultKey;
+  });
+  return { worlds, environments: [defaultKey, ...new Set(others)], store, options };
 }
 
 export function listLiveStacks({ worlds, environments }: StateReader): Stack[] {
@@ -43,21 +47,13 @@ export function listLiveStacks({ worlds, environments }: StateReader): Stack[] {
 
 /** Finds a stack by name, or by ID, which includes deleted stacks (CloudFormation rule L48). */
 export function requireStack(reader: StateReader, name: string): Stack {
-  const stacks = listLiveStacks(reader);
-  const named = stacks.filter(({ stackName }) => stackName === name);
-  const [defaultKey] = reader.environments;
-  const key = selectEnvironment(
-    name,
-    named.map((stack) => toEnvironmentKey(stack.place)),
-    defaultKey,
-  );
-  const byName = named.find((stack) => toEnvironmentKey(stack.place) === key);
-  const every = listAllStacks(reader.worlds);
-  const found = byName ?? every.find(({ stackId }) => stackId === name);
+  const { worlds, options } = reader;
+  const { stack } = locateNamedStack(worlds, name, options, { omitsChangeSets: true });
+  const found = stack ?? listAllStacks(worlds).find(({ stackId }) => stackId === name);
   if (found !== undefined) return found;
   const suggestion = suggestName(
     name,
-    stacks.map(({ stackName }) => stackName),
+    listLiveStacks(reader).map(({ stackName }) => stackName),
   );
   throw new UserError('UnknownStack', `Stack with id ${name} does not exist`, {
     hint:

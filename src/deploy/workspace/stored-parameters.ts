@@ -5,7 +5,7 @@ import {
   isSecretName,
   type JsonObject,
 } from '../../base/common/index.ts';
-import { noteSecrets, resolve } from '../../base/host/index.ts';
+import { noteSecrets } from '../../base/host/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { findToken, hasDigest, listInventedValues } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
@@ -16,13 +16,6 @@ const RECREATE_STATUSES = new Set(['ROLLBACK_COMPLETE', 'REVIEW_IN_PROGRESS']);
 
 export function needsRecreation({ status }: Pick<Stack, 'status'>): boolean {
   return RECREATE_STATUSES.has(status);
-}
-
-/** Whether a saved stack was deployed from the file of the target's template. */
-export function hasTemplateFile({ model }: Stack, { template }: StackTarget): boolean {
-  return Object.values(model.resources).some(
-    ({ source }) => resolve(source.file) === resolve(template.file),
-  );
 }
 
 /**

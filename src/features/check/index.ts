@@ -6,7 +6,7 @@ export { type LoadedProject, loadProject } from './load/load-project.ts';
 export { listHiddenValues } from './load/sourced-secrets.ts';
 export { applyImages } from './open/apply-images.ts';
 export { attachImages, findStackImages, listProjectImages } from './open/group-images.ts';
-export { openTemplates, resolveProjectPath } from './open/open-project.ts';
+export { openTemplates, resolveProjectPath, toProjectValues } from './open/open-project.ts';
 export { addPipelineDefinitions } from './open/pipeline-definitions.ts';
 export type { CheckableStack } from './single-stack.ts';
 

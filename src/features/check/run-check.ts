@@ -33,7 +33,7 @@ import type { Command } from './load/command.ts';
 import { validateAssemblies } from './load/given-assembly.ts';
 import { readGivenBase } from './load/given-base.ts';
 import { type LoadedProject, loadProject, selectOnlyEnvironment } from './load/load-project.ts';
-import { resolveTarget } from './load/resolve-target.ts';
+import { resolveArgument } from './load/resolve-argument.ts';
 import { listHiddenValues } from './load/sourced-secrets.ts';
 import { openEnvironment } from './open/open-environment.ts';
 import { checkOtherStacks } from './select/other-stacks.ts';
@@ -80,7 +80,7 @@ export function runCheck(workspace: Workspace, input: CheckRequest): Promise<Out
 }
 
 async function loadAndCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
-  const given = resolveTarget({ ...input, note: createUniqueNotes(input) });
+  const given = resolveArgument({ ...input, note: createUniqueNotes(input) });
   validateAssemblies(given);
   given.step?.('Reading the project', 'status');
   const found = await STAGES.load(given);

@@ -15,7 +15,7 @@ import {
   selectOnlyEnvironment,
 } from './load/load-project.ts';
 import { keepStacks } from './load/named-template.ts';
-import { resolveTarget } from './load/resolve-target.ts';
+import { resolveArgument } from './load/resolve-argument.ts';
 import { listHiddenValues } from './load/sourced-secrets.ts';
 import { openProject } from './open/open-project.ts';
 import { checkProject } from './run-check.ts';
@@ -48,7 +48,7 @@ export async function openProjectStacks(
   { isolated, ...input }: StackRequest,
   stackName: string | undefined,
 ): Promise<ProjectStacks> {
-  const given = resolveTarget({ ...input, synthesize: false, purpose: { kind: 'explain' } });
+  const given = resolveArgument({ ...input, synthesize: false, purpose: { kind: 'explain' } });
   const found = await (isolated ? loadAlone(given) : loadProject(given));
   const environment = await findEnvironment(found, given, stackName);
   const request = environment

@@ -1,18 +1,15 @@
 // Implements `--environment` and `--config` for `deploy` and `diff`.
 
-import { formatChoices, UserError } from '../../base/common/index.ts';
+import { formatChoices, omitUndefined, UserError } from '../../base/common/index.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
 import type { ProjectInputs } from '../../deploy/targets/open-app.ts';
-import { readParameters } from '../../deploy/targets/parameters-file.ts';
-import type { StackTarget, TargetOptions } from '../../deploy/targets/targets.ts';
-import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
 import { addPipelineDefinitions } from '../check/index.ts';
 import { toDockerProject } from './docker-project.ts';
 import type { ProjectLocation } from './locate-project.ts';
 import { addImages } from './project-images.ts';
 import type { ProjectRequest } from './project-request.ts';
 import { loadProjectTarget, type ProjectTarget } from './project-target.ts';
-import { type ParameterValues, readParameterValues, toProjectOptions } from './project-values.ts';
+import { readProjectValues, toProjectOptions } from './project-values.ts';
 
 /**
  * Completes a request with the settings that `check` takes for its target. Options take precedence.
@@ -29,10 +26,8 @@ export async function applySettings<Request extends ProjectRequest>(
     request.note?.('--environment has no effect on a cloud assembly without a configuration');
   const options = toProjectOptions(found, request);
   const project: ProjectInputs = {
-    async addValues(stacks, given) {
-      const values = await readParameterValues(found);
-      return stacks.map((stack) => addParameters(stack, values, given));
-    },
+    given: { ...omitUndefined({ environment: found.loaded.defaultName }), ...request },
+    readValues: () => readProjectValues(found),
     openForDocker: async () => toDockerProject(request, found),
     async addImages(stacks) {
       const { groups } = addPipelineDefinitions([{ origin: request.target, stacks }], found.loaded);
@@ -73,32 +68,4 @@ function describeSources({ parameterSources = {} }: LinkedTarget): readonly stri
     ([name, { stack }]) =>
       `Parameter ${name} takes an output of stack ${stack}, if that is deployed`,
   );
-}
-
-/** The project's values override those of a scenario, and the options override both. */
-function addParameters(
-  stack: StackTarget,
-  { parameters, origins, parameterSources = {} }: ParameterValues,
-  { parametersFile, parameterOverrides }: TargetOptions,
-): LinkedTarget {
-  const given = {
-    ...readParameters(parametersFile, stack.stackName).values,
-    ...parameterOverrides,
-  };
-  const isOpen = (name: string) =>
-    Object.hasOwn(getDeclarations(stack), name) && !Object.hasOwn(given, name);
-  const values = Object.entries(parameters).filter(([name]) => isOpen(name));
-  const sources = Object.entries(parameterSources).filter(
-    ([name, { isGuess }]) => isOpen(name) && !isGuess && !Object.hasOwn(stack.parameters, name),
-  );
-  const used = [...values, ...sources].map(([name]) => name);
-  const known = Object.entries(origins ?? {}).filter(
-    ([, { input, name }]) => input === 'parameter' && used.includes(name),
-  );
-  return {
-    ...stack,
-    parameters: { ...stack.parameters, ...Object.fromEntries(values) },
-    ...(known.length > 0 && { origins: { ...stack.origins, ...Object.fromEntries(known) } }),
-    ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),
-  };
 }

@@ -1,7 +1,8 @@
 // Without `--environment` and `--config`, a command takes only the images from its project.
 
-import { getMember, quoteShellWord, UserError } from '../../base/common/index.ts';
+import { type Environment, getMember, quoteShellWord, UserError } from '../../base/common/index.ts';
 import { join } from '../../base/host/index.ts';
+import { resolveStackName, resolveTarget } from '../../deploy/targets/resolve-target.ts';
 import { readScenario } from '../../deploy/targets/scenario-input.ts';
 import type { StackTarget, Targets } from '../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
@@ -9,7 +10,7 @@ import type { ProjectLocation, SearchArea } from './locate-project.ts';
 import { addImages } from './project-images.ts';
 import type { ProjectRequest } from './project-request.ts';
 import { loadProjectTarget, type ProjectTarget } from './project-target.ts';
-import { readParameterValues, toProjectOptions } from './project-values.ts';
+import { readProjectValues, toProjectOptions } from './project-values.ts';
 
 /** Adds the project's images, and notes the settings that differ. A fault of the project is only a note. */
 export async function addFoundInputs(
@@ -33,7 +34,7 @@ export async function addFoundInputs(
 }
 
 const NAMES_SHOWN = 5;
-const SEPARATE_STACKS = 'separate stacks, without the data of the current ones';
+const SEPARATE_STACKS = 'separate stacks, which share no data with those of this command';
 
 /** The settings that no option gives, and that the project would change. Values can be secret. */
 interface OtherValues {
@@ -61,7 +62,7 @@ async function describeOtherValues(
   // Local settings apply without an option, and state nothing about the stacks.
   const statesValues = (target.stack ?? target.app) && (isDefault || !isOnlyLocal);
   const { names, isSeparate } = statesValues
-    ? await findOtherValues(stacks, advised, target)
+    ? findOtherValues(stacks, advised, target)
     : { names: [], isSeparate: false };
   if (names.length > 0) {
     const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
@@ -69,7 +70,7 @@ async function describeOtherValues(
       ? `--environment ${quoteShellWord(environment)}`
       : `--config ${quoteShellWord(file)}`;
     return [
-      `The project of ${file} gives other values for ${names.slice(0, NAMES_SHOWN).join(', ')}${more}. To use them, add ${option}`,
+      `The project's settings (${file}) have other values for ${names.slice(0, NAMES_SHOWN).join(', ')}${more}. To use them, add ${option}`,
       ...(isSeparate ? [`That option deploys ${SEPARATE_STACKS}`] : []),
     ];
   }
@@ -81,20 +82,23 @@ async function describeOtherValues(
       ];
 }
 
-async function findOtherValues(
+function findOtherValues(
   stacks: readonly StackTarget[],
   request: ProjectRequest,
   found: ProjectTarget,
-): Promise<OtherValues> {
+): OtherValues {
   const options = toProjectOptions(found, request);
-  const { parameters, parameterSources } = await readParameterValues(found);
-  const isOtherPlace = (field: 'accountId' | 'region', value: string | undefined) =>
-    value !== undefined &&
+  const scenario = request.scenario === undefined ? readScenario(options.scenario) : undefined;
+  const projectValues = readProjectValues(found);
+  const { identity, values } = resolveTarget({ ...options, ...request, projectValues }, scenario);
+  const { parameters, parameterSources } = values;
+  const isOtherPlace = (field: keyof Environment): boolean =>
+    !identity.unsetEnvFields.includes(field) &&
     stacks.some(
-      ({ place, unsetEnvFields }) => unsetEnvFields?.includes(field) && place[field] !== value,
+      ({ place, unsetEnvFields }) =>
+        unsetEnvFields?.includes(field) && place[field] !== identity.place[field],
     );
   const isOtherValue = (name: string) =>
-    !Object.hasOwn(request.parameterOverrides ?? {}, name) &&
     stacks.some((stack) => {
       const declared = getMember(getDeclarations(stack), name);
       const value = stack.parameters[name] ?? getMember(declared, 'Default');
@@ -103,10 +107,8 @@ async function findOtherValues(
   // Containers get these without an option.
   const isLocal = (name: string) =>
     found.loaded.project.local?.settings.parameters.some((one) => one.name === name);
-  const isOtherName = options.stackName !== undefined && request.stackName === undefined;
-  const scenario = request.scenario === undefined ? readScenario(options.scenario) : undefined;
-  const isOtherAccount = isOtherPlace('accountId', options.account ?? scenario?.account);
-  const isOtherRegion = isOtherPlace('region', options.region ?? scenario?.region);
+  const isOtherName = identity.stackName !== resolveStackName(request);
+  const [isOtherAccount, isOtherRegion] = [isOtherPlace('accountId'), isOtherPlace('region')];
   const differences = {
     'the stack name': isOtherName,
     'the account': isOtherAccount,

@@ -12,7 +12,11 @@ const TARGETS_SHOWN = 5;
  * @throws UserError if the target is empty, and the project has none or several
  */
 export async function findOnlyTarget(request: ProjectRequest): Promise<string | undefined> {
-  const { project } = await loadProject(toCheckRequest(request, request.target || '.'));
+  const { project } = await loadProject(
+    toCheckRequest(request, request.target || '.'),
+    undefined,
+    request.config === undefined,
+  );
   const paths = [
     ...project.stacks.map(({ template }) => template),
     ...project.apps.map(({ directory }) => directory),

@@ -58,6 +58,7 @@ export async function loadProjectTarget(
   const loaded = await loadProject(
     { ...toCheckRequest(request, directory), ...(isAssembly && { assembly: target }) },
     files,
+    request.config === undefined,
   );
   noteSecrets(listHiddenValues(loaded));
   const { project } = loaded;

@@ -1,14 +1,11 @@
 // The settings that `check` takes for one template or app.
 
-import { UserError } from '../../base/common/index.ts';
-import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
+import type { ProjectValues } from '../../deploy/targets/resolve-target.ts';
 import { resolveStackName } from '../../deploy/targets/targets.ts';
 import type { NamedValues, ProjectApp } from '../../input/discovery/index.ts';
-import { openTemplates, toDeployRequest } from '../check/index.ts';
+import { toDeployRequest, toProjectValues } from '../check/index.ts';
 import type { ProjectRequest } from './project-request.ts';
 import type { ProjectTarget } from './project-target.ts';
-
-export type ParameterValues = Pick<LinkedTarget, 'parameters' | 'origins' | 'parameterSources'>;
 
 /** Returns the options with which `check` deploys the target, apart from its parameters. */
 export function toProjectOptions(
@@ -53,17 +50,10 @@ function toAppInputs(
   };
 }
 
-/** @throws UserError if the source of the values cannot be read */
-export async function readParameterValues({
-  loaded: { project },
-  stack,
-  app,
-}: ProjectTarget): Promise<ParameterValues> {
+/** @throws UserError if a source of the values is malformed */
+export function readProjectValues({ loaded, stack, app }: ProjectTarget): ProjectValues {
   if (stack === undefined) return { parameters: app?.parameters ?? {} };
-  const { groups, unchecked } = await openTemplates({ ...project, stacks: [stack] }, {}, undefined);
-  const opened = groups[0]?.stacks[0];
-  if (opened !== undefined) return opened;
-  const { title, hint, where } = unchecked[0]?.result.diagnosis[0] ?? {};
-  const message = `Cannot read stack ${stack.name}: ${title}${where ? ` (${where.file}:${where.line})` : ''}`;
-  throw new UserError('InvalidTarget', message, { hint: hint ?? 'Correct the file.' });
+  const { parameterSources = {}, ...values } = toProjectValues(loaded.project, stack);
+  const stated = Object.entries(parameterSources).filter(([, { isGuess }]) => !isGuess);
+  return { ...values, parameterSources: Object.fromEntries(stated) };
 }

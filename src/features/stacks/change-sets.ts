@@ -25,7 +25,7 @@ import {
   type WorkspaceRequest,
 } from '../../deploy/requests/index.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
-import { findStackEnvironment } from '../../deploy/workspace/stack-environment.ts';
+import { locateNamedStack } from '../../deploy/workspace/locate-stack.ts';
 import { saveResults } from '../../deploy/workspace/stored-results.ts';
 import { runTransaction, type Transaction } from '../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
@@ -43,8 +43,8 @@ export async function runChangeSet(
   const { changeSet: name, stackName } = request;
   try {
     return await runTransaction(workspace, request, `deploy --change-set ${name}`, async (tx) => {
-      const env = findStackEnvironment(tx.worlds, stackName, request);
-      const outcome = await execute(tx, request, { name, stackName, place: env });
+      const { place } = locateNamedStack(tx.worlds, stackName, request);
+      const outcome = await execute(tx, request, { name, stackName, place });
       return concludeChecklist(saveResults(tx, outcome), request);
     });
   } catch (error) {

@@ -10,7 +10,7 @@ import { omitProgress, type ResolvedDeploy } from '../../deploy/requests/index.t
 import { toBasePurpose } from '../../deploy/requests/purpose.ts';
 import { omitBaseParameters } from '../../deploy/targets/base-targets.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
-import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
+import { locateTargets } from '../../deploy/workspace/locate-stack.ts';
 import { forkTransaction } from '../../deploy/workspace/transaction.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { World } from '../../runtime/world/index.ts';

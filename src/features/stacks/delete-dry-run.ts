@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { UserError } from '../../base/common/index.ts';
 import type { EventRecord } from '../../base/events/index.ts';
-import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
+import type { Stack } from '../../cloudformation/engine/index.ts';
 import { buildDeletionDocument } from '../../deploy/checks/deletion/document.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { isDeployed } from '../../deploy/outcomes/stack-outcome.ts';
@@ -14,7 +14,7 @@ import {
   type ResolvedDelete,
 } from '../../deploy/requests/index.ts';
 import { openSelectedTargets, readScenario } from '../../deploy/targets/targets.ts';
-import { findStackEnvironment } from '../../deploy/workspace/stack-environment.ts';
+import { locateNamedStack } from '../../deploy/workspace/locate-stack.ts';
 import {
   forkTransaction,
   loadWorlds,
@@ -109,8 +109,9 @@ function findNamed(
   request: ResolvedDelete,
   scenario: Scenario | undefined,
 ): readonly Stack[] {
-  const env = findStackEnvironment(worlds, name, request, scenario);
-  return worlds.flatMap(({ engine }) => findStack(engine, env, name) ?? []);
+  const { account, region } = request;
+  const { stack } = locateNamedStack(worlds, name, { account, region }, { scenario });
+  return stack ? [stack] : [];
 }
 
 /**

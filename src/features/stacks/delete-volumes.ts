@@ -9,7 +9,6 @@ import {
 import { hasFinalSnapshot } from '../../cloudformation/engine/index.ts';
 import { createRunner } from '../../deploy/execution/run-operation.ts';
 import type { ResolvedDelete } from '../../deploy/requests/index.ts';
-import { resolveEnvironment } from '../../deploy/targets/targets.ts';
 import {
   findExistingVolumes,
   findVolumeUser,
@@ -17,7 +16,7 @@ import {
   type RecordedVolume,
   toLocalVolume,
 } from '../../deploy/workspace/data-volumes.ts';
-import { matchesEnvironment, selectEnvironment } from '../../deploy/workspace/stack-environment.ts';
+import { locateNamedStack } from '../../deploy/workspace/locate-stack.ts';
 import type { Transaction } from '../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
@@ -42,19 +41,14 @@ export function locateOwners(
   scenario: Scenario | undefined,
 ): readonly VolumeOwner[] {
   const volumes = listRecordedVolumes(worlds);
-  const defaultKey = toEnvironmentKey(resolveEnvironment(request, scenario));
-  const isSelected = (env: EnvironmentKey) =>
-    matchesEnvironment(parseEnvironmentKey(env), { ...scenario, ...request });
+  const { account, region } = request;
   return request.stackNames.map((stackName) => {
-    const live = listLiveEnvironments(worlds, stackName).filter(isSelected);
-    const kept = volumes
+    const fallback = volumes
       .filter((one) => one.stackName === stackName)
-      .map(({ env }) => env)
-      .filter(isSelected);
-    return {
-      stackName,
-      env: selectEnvironment(stackName, live.length > 0 ? live : kept, defaultKey),
-    };
+      .map(({ env }) => parseEnvironmentKey(env));
+    const search = { scenario, fallback };
+    const { place } = locateNamedStack(worlds, stackName, { account, region }, search);
+    return { stackName, env: toEnvironmentKey(place) };
   });
 }
 

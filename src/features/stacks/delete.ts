@@ -1,6 +1,6 @@
 import { UserError } from '../../base/common/index.ts';
 import { existsSync, join } from '../../base/host/index.ts';
-import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
+import type { Stack } from '../../cloudformation/engine/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import {
   buildResultDocument,
@@ -25,8 +25,15 @@ import {
   type WorkspaceRequest,
 } from '../../deploy/requests/index.ts';
 import { readScenario, resolveStackName } from '../../deploy/targets/targets.ts';
+import {
+  DEFAULT_PLACE,
+  formatPlace,
+  formatPlaceOptions,
+  isSamePlace,
+  locateNamedStack,
+  type StackLocation,
+} from '../../deploy/workspace/locate-stack.ts';
 import { deleteReviewStack } from '../../deploy/workspace/review-stacks.ts';
-import { findStackEnvironment } from '../../deploy/workspace/stack-environment.ts';
 import { saveResults } from '../../deploy/workspace/stored-results.ts';
 import { replaceScenario } from '../../deploy/workspace/stored-scenario.ts';
 import {
@@ -152,12 +159,13 @@ function resolveTargets(
   scenario: Scenario | undefined,
   reviewed: StackResult[] = [],
 ): readonly DeletionStep<DeleteTarget>[] {
-  const { stackNames, note } = request;
+  const { stackNames, note, account, region } = request;
   const found = new Map<Stack, Session>();
   for (const name of stackNames) {
-    const env = findStackEnvironment(tx.worlds, name, request, scenario);
+    const location = locateNamedStack(tx.worlds, name, { account, region }, { scenario });
+    const { place: env, stack } = location;
     const session = tx.findSession(env, name);
-    const stack = session && findStack(session.world.engine, env, name);
+    for (const text of describeLocation(name, location)) note?.(text);
     if (session === undefined || stack === undefined) {
       // Deleting an unknown stack succeeds (CloudFormation rule T41).
       const planned = deleteReviewStack(tx, env, name);
@@ -172,6 +180,20 @@ function resolveTargets(
     (a, b) => creationOrder.indexOf(b.stack.stackId) - creationOrder.indexOf(a.stack.stackId),
   );
   return computeDeleteOrder(targets, getRegistry());
+}
+
+/** Names the Region of a stack unless it is the default, and the stacks of that name that remain. */
+function describeLocation(name: string, { place, stack, namesakes }: StackLocation): string[] {
+  const all = [place, ...namesakes];
+  const isPlain = namesakes.length === 0 && isSamePlace(place, DEFAULT_PLACE);
+  const own = formatPlace(place, namesakes[0] ? all : [DEFAULT_PLACE]);
+  return [
+    ...(stack && !isPlain ? [`This command uses stack ${name} in ${own}`] : []),
+    ...namesakes.map(
+      (one) =>
+        `Stack ${name} in ${formatPlace(one, all)} remains. To delete it, run: overcast-cfn delete ${name} ${formatPlaceOptions(one, all)}`,
+    ),
+  ];
 }
 
 /** No stack name has a dot or a slash. A directory can have the name of a stack that is already deleted. */

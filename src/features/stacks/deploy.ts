@@ -19,7 +19,8 @@ import { findUnknownScenarioNames } from '../../deploy/seeding/unknown-names.ts'
 import { openApp } from '../../deploy/targets/open-app.ts';
 import { collectSensitiveValues } from '../../deploy/targets/secret-values.ts';
 import { readScenario, resolveStackName, type StackTarget } from '../../deploy/targets/targets.ts';
-import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
+import { locateStack, locateTargets } from '../../deploy/workspace/locate-stack.ts';
+import { compareSource } from '../../deploy/workspace/stack-source.ts';
 import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
 import { saveResults } from '../../deploy/workspace/stored-results.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
@@ -35,6 +36,7 @@ import { deployTargets } from './deploy-targets.ts';
 import { seedAndPlan } from './plan-deployment.ts';
 import { trackRepeats } from './repeats.ts';
 import type { SourcedTargets } from './saved-builds.ts';
+import { describeCopies, describeOtherSource } from './stack-sources.ts';
 
 export async function runDeploy(
   workspace: Workspace,
@@ -110,6 +112,8 @@ export async function deployOnce(
         search: opened?.search,
         onChangedValue: opened?.onChangedValue,
       } as const;
+      if (runsStage(request, 'saved-sources') && !request.ephemeral)
+        for (const target of stacks) await claimStack(context, target);
       if (tx.worlds.some(({ movedStacks }) => movedStacks))
         await (await import('./docker/move-stacks.ts')).completeMoves(context);
       const all = await addLocalNeeds(context, stacks, opened?.local);
@@ -130,6 +134,22 @@ export async function deployOnce(
   } finally {
     notes.end();
   }
+}
+
+/**
+ * Says what the command does with the saved stacks that have the name or the file of a target.
+ *
+ * @throws UserError if the target would take over the stack of another template
+ */
+async function claimStack(context: DeployContext, target: StackTarget): Promise<void> {
+  const { tx, request } = context;
+  const { stack } = locateStack(tx.worlds, target);
+  const isChosen = request.stackName !== undefined || target.fromAssembly || !request.execute;
+  if (stack && !isChosen && compareSource(tx, stack, target.template.file) === 'other')
+    (await import('./takeover.ts')).refuseTakeover(context, target, stack);
+  const update = describeOtherSource(tx, request, target);
+  if (update !== undefined) request.note?.(update);
+  for (const text of describeCopies(context, target)) request.note?.(text, 'setting');
 }
 
 /** Relates the inputs to those of earlier deployments. A throwaway account has none. */

@@ -37,7 +37,7 @@ import { seedWorld } from '../../deploy/seeding/seed-world.ts';
 import { noteNestedTemplates } from '../../deploy/targets/nested-template.ts';
 import { openApp } from '../../deploy/targets/open-app.ts';
 import { readScenario, resolveStackName, type StackTarget } from '../../deploy/targets/targets.ts';
-import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
+import { locateTargets } from '../../deploy/workspace/locate-stack.ts';
 import {
   applyPreviousPlaceholders,
   applyPreviousValues,
@@ -58,6 +58,7 @@ import {
 } from '../../output/result/index.ts';
 import { findOrCreateSimulation } from '../../runtime/backends/backends.ts';
 import type { World } from '../../runtime/world/index.ts';
+import { describeOtherSource } from './stack-sources.ts';
 
 export async function runDiff(
   workspace: Workspace,
@@ -77,6 +78,8 @@ export async function runDiff(
     const previews: StackPreview[] = [];
     for (const target of stacks) {
       current = target;
+      const update = describeOtherSource({ worlds, workspace }, request, target);
+      if (update !== undefined) request.note?.(update);
       const own = worlds.find(({ engine }) => findStack(engine, target.place, target.stackName));
       const world = own ?? findOrCreateSimulation(worlds);
       seedWorld(world, toEnvironmentKey(target.place), scenario, target.lookedUp);

@@ -25,7 +25,7 @@ import {
 } from '../../deploy/requests/index.ts';
 import type { LocalProject } from '../../deploy/targets/open-app.ts';
 import { collectSensitiveValues } from '../../deploy/targets/secret-values.ts';
-import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
+import { locateTargets } from '../../deploy/workspace/locate-stack.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { addLocalNeeds } from './absent-stacks.ts';

@@ -28,15 +28,32 @@ import {
 import { describeReviewStacks } from '../../deploy/workspace/review-stacks.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { maskNoEchoDeep } from '../../input/language/index.ts';
+import { listAllStacks } from '../../runtime/world/index.ts';
 import { describeAppRunnerServices } from './apprunner-listings.ts';
 
 export function queryStacks(workspace: Workspace, options: CommonOptions): Listing {
   const reader = openReader(workspace, options);
   const { worlds, environments } = reader;
-  return toMaskedListing([
+  const items = [
     ...listLiveStacks(reader).map((stack) => describeWithCluster(reader, stack)),
     ...describeReviewStacks(worlds, environments),
-  ]);
+  ];
+  return toMaskedListing(
+    items.map((item) => ({ ...item, ...describePlace(reader, String(item['StackId'])) })),
+  );
+}
+
+/** Gives the Region of a stack if the state has several, and the same for its account. */
+function describePlace({ worlds }: StateReader, stackId: string): JsonObject {
+  const places = [
+    ...listAllStacks(worlds).filter(({ deletedAtMs }) => deletedAtMs === null),
+    ...worlds.flatMap(({ changeSets }) => changeSets),
+  ].map(({ place }) => place);
+  const [, , , region = '', accountId = ''] = stackId.split(':');
+  return {
+    ...(places.some((one) => one.region !== region) && { Region: region }),
+    ...(places.some((one) => one.accountId !== accountId) && { Account: accountId }),
+  };
 }
 
 export function queryStack(workspace: Workspace, options: CommonOptions, name: string): Listing {
@@ -106,6 +123,7 @@ export function queryOutputs(workspace: Workspace, options: CommonOptions, name?
       );
       return {
         StackName: stack.stackName,
+        ...describePlace(reader, stack.stackId),
         ...output,
         ...(browserUrl && { BrowserUrl: browserUrl }),
         ...(url && { LocalUrl: url }),

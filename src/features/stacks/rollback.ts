@@ -1,5 +1,5 @@
 import { assertDefined, UserError } from '../../base/common/index.ts';
-import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
+import type { Stack } from '../../cloudformation/engine/index.ts';
 import { addStartWarnings } from '../../deploy/checks/next-tasks/running-services.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { buildResultDocument, summarizeRuns } from '../../deploy/documents/result-document.ts';
@@ -15,7 +15,7 @@ import {
   type WorkspaceRequest,
 } from '../../deploy/requests/index.ts';
 import { readScenario } from '../../deploy/targets/targets.ts';
-import { findStackEnvironment } from '../../deploy/workspace/stack-environment.ts';
+import { locateNamedStack } from '../../deploy/workspace/locate-stack.ts';
 import { saveResults } from '../../deploy/workspace/stored-results.ts';
 import { replaceScenario } from '../../deploy/workspace/stored-scenario.ts';
 import {
@@ -73,9 +73,8 @@ async function runOnStack(
   action: RollbackAction,
 ): Promise<Outcome> {
   const scenario = readScenario(request.scenario);
-  const env = findStackEnvironment(tx.worlds, request.stackName, request, scenario);
-  const session = tx.findSession(env, request.stackName);
-  const stack = session && findStack(session.world.engine, env, request.stackName);
+  const { place, stack } = locateNamedStack(tx.worlds, request.stackName, request, { scenario });
+  const session = tx.findSession(place, request.stackName);
   if (session === undefined || stack === undefined) {
     throw new UserError('ValidationError', `Stack [${request.stackName}] does not exist`, {
       hint: 'Run "overcast-cfn list" to list the stacks.',

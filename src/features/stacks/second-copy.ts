@@ -1,6 +1,6 @@
 // Refuses a second stack of a template that only `--environment` or `--config` has named, if it clashes with the first.
 
-import { toEnvironmentKey, UserError } from '../../base/common/index.ts';
+import { UserError } from '../../base/common/index.ts';
 import { isFailureKind } from '../../base/events/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
@@ -8,9 +8,11 @@ import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
 import { deployInFork, prepareReplay } from '../../deploy/prediction/predict.ts';
 import { runsStage } from '../../deploy/requests/purpose.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
-import { hasTemplateFile, needsRecreation } from '../../deploy/workspace/stored-parameters.ts';
+import { locateStack } from '../../deploy/workspace/locate-stack.ts';
+import { needsRecreation } from '../../deploy/workspace/stored-parameters.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
-import { getStackSettings, listRootStacks, type World } from '../../runtime/world/index.ts';
+import type { World } from '../../runtime/world/index.ts';
+import { listCopies } from './stack-sources.ts';
 
 interface Copy {
   readonly target: StackTarget;
@@ -24,8 +26,15 @@ export async function refuseClashingCopy(
   targets: readonly StackTarget[],
 ): Promise<void> {
   const { tx, request } = context;
-  const copies =
-    runsStage(request, 'saved-sources') && !request.ephemeral ? listCopies(context, targets) : [];
+  const isSaved = runsStage(request, 'saved-sources') && !request.ephemeral;
+  const copies = (isSaved ? targets : []).flatMap((target): readonly Copy[] => {
+    const { stack } = locateStack(tx.worlds, target);
+    if (stack !== undefined && !needsRecreation(stack)) return [];
+    return listCopies(context, target).flatMap((first) => {
+      const { world } = tx.findSession(target.place, first.stackName) ?? {};
+      return world?.engine.stacks[first.stackId] ? { target, world, first } : [];
+    });
+  });
   if (copies.length === 0) return;
   const before = await prepareReplay(tx.worlds.find(isRealTime)?.kind, tx, tx, []);
   const rehearsal = {
@@ -48,33 +57,6 @@ export async function refuseClashingCopy(
       },
     );
   }
-}
-
-function listCopies(
-  { tx, request }: DeployContext,
-  targets: readonly StackTarget[],
-): readonly Copy[] {
-  const isSelected = (request.environment ?? request.config) !== undefined;
-  return tx.worlds.flatMap((world) =>
-    targets.flatMap((target) => {
-      const saved = tx.worlds
-        .flatMap(listRootStacks)
-        .filter(
-          (one) =>
-            !needsRecreation(one) && toEnvironmentKey(one.place) === toEnvironmentKey(target.place),
-        );
-      if (target.fromAssembly || saved.some(({ stackName }) => stackName === target.stackName))
-        return [];
-      return listRootStacks(world)
-        .filter((first) => saved.includes(first) && hasTemplateFile(first, target))
-        .filter(
-          (first) =>
-            isSelected ||
-            (request.stackName === undefined && getStackSettings(world, first)?.hasProjectSettings),
-        )
-        .map((first) => ({ target, world, first }));
-    }),
-  );
 }
 
 /** Not every conflict names the stack that it is with. A name outside the stacks has the code NAME-TAKEN. */

@@ -53,7 +53,7 @@ import {
 } from '../../deploy/targets/nested-template.ts';
 import { openApp } from '../../deploy/targets/open-app.ts';
 import { readScenario, resolveStackName, type StackTarget } from '../../deploy/targets/targets.ts';
-import { locateTargets } from '../../deploy/workspace/stack-environment.ts';
+import { locateTargets } from '../../deploy/workspace/locate-stack.ts';
 import { getRegistry, loadWorlds } from '../../deploy/workspace/transaction.ts';
 import { openWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Scenario } from '../../input/scenario/index.ts';

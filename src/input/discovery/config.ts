@@ -14,6 +14,7 @@ import {
 } from '../../base/common/index.ts';
 import { existsSync, join, readFileSync, requireInside, statSync } from '../../base/host/index.ts';
 import { type ProjectSettings, parseConfig } from './config-format.ts';
+import { DEFAULT_ENVIRONMENT } from './environments/selectors.ts';
 import { isSameName } from './path-words.ts';
 
 const MAX_CONFIG_BYTES = 1_000_000;
@@ -99,6 +100,13 @@ export function readProjectConfig(
     locate: (path) =>
       locate(hasPath(overrides, path) ? ['environments', environment, ...path] : path),
   };
+}
+
+/** Returns the value of `defaultEnvironment`, in the spelling of its entry. `default` names none. */
+export function findDefaultName(directory: string, file?: string): string | undefined {
+  const { environment, requested } = readProjectConfig(directory, { file }) ?? {};
+  const name = environment ?? requested;
+  return name === DEFAULT_ENVIRONMENT ? undefined : name;
 }
 
 /** Returns the only environment, if it has stacks or parameters, the top level has none, and neither has apps. */

@@ -32,6 +32,7 @@ export { listProjectCommands } from './commands/index.ts';
 export { readBuildSpec } from './commands/read-build.ts';
 export {
   findConfigFile,
+  findDefaultName,
   findOnlyEnvironment,
   type ProjectConfig,
   readProjectConfig,

@@ -19,6 +19,8 @@ export interface Column {
 export const COLUMNS = {
   stacks: [
     textColumn('StackName'),
+    textColumn('Region'),
+    textColumn('Account'),
     statusColumn('StackStatus'),
     allowOmission(stackTimeColumn('CreationTime')),
     allowOmission(stackTimeColumn('LastUpdatedTime')),
@@ -41,6 +43,13 @@ export const COLUMNS = {
     moveBelow(textColumn('ResourceStatusReason')),
   ],
   outputs: [
+    // Only outputs from several places have a Region or an account.
+    {
+      title: 'StackName',
+      value: (item) => ((item['Region'] ?? item['Account']) ? formatField(item, 'StackName') : ''),
+    },
+    textColumn('Region'),
+    textColumn('Account'),
     textColumn('OutputKey'),
     textColumn('OutputValue'),
     labeledColumn('ExportName'),

@@ -71,6 +71,7 @@ export type {
   StackCall,
   StackProtection,
   StackSettings,
+  StackSource,
   StartedImages,
   World,
 } from './world.ts';

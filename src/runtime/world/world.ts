@@ -358,10 +358,24 @@ export interface StackSettings {
   readonly assembly?: AssemblyRecord;
   /** Set until the user deploys the stack, if `deploy` has added it by itself. */
   readonly isAdded?: true;
+  readonly source?: StackSource & {
+    /** Where the stack came from before, which applies again if the update rolls back. */
+    readonly previous?: StackSource;
+  };
   /** Set if it was last deployed with `--environment` or `--config`, which can name it. */
   readonly hasProjectSettings?: true;
   /** The outputs of the stack before it moved to Docker, which a command can still pass to other stacks. */
   readonly formerOutputs?: Stack['outputs'];
+}
+
+/** What a stack was deployed from. Paths are relative to the state directory. */
+export interface StackSource {
+  /** A template, an assembly or the directory of a CDK app. */
+  readonly path: string;
+  /** The options of that command that selected the stack. */
+  readonly options: {
+    readonly [Name in 'config' | 'environment' | 'stackName' | 'account' | 'region']?: string;
+  };
 }
 
 /** The sources of a CDK app when its assembly was first deployed. */

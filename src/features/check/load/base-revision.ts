@@ -127,15 +127,19 @@ export function readBaseRevision(
   };
   const pairFirst = (next: LoadedProject): BaseRevision => {
     const { environment } = project;
-    if (environment === undefined || project.isStage || !isListed(environment))
-      return pair(next, base, false);
+    const { defaultName } = head;
+    if (environment === undefined || project.isStage) return pair(next, base, false);
+    if (!isListed(environment))
+      return pair(next, defaultName === undefined ? base : load(defaultName, base), false);
     // If an environment is gone, this one can be its new name.
     if (!environments.includes(environment))
       return pairAdded(
         next,
         (environments.length > 0 && removed.length === 0) || isOtherEnvironment(next, base),
       );
-    const isSame = request.environment === environment || base.project.environment === environment;
+    const isSame =
+      request.environment === environment ||
+      (defaultName === undefined && base.project.environment === environment);
     return pair(next, isSame ? base : load(environment, base), false);
   };
   const shared: Omit<BaseRevision, 'project' | 'head' | 'listsImages'> = {

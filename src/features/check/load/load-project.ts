@@ -6,8 +6,10 @@ import {
   applyProjectConfig,
   checkEnvironment,
   discoverInSteps,
+  findDefaultName,
   findOnlyEnvironment,
   listProjectFiles,
+  namesEnvironment,
   nameTemplate,
   type Project,
   type ProjectApp,
@@ -29,24 +31,30 @@ export interface LoadedProject {
   readonly listsImages: boolean;
   /** Whether the configuration has only images and what containers get, which applies without an option. */
   readonly isOnlyLocal?: boolean;
+  /** The `defaultEnvironment` of the configuration, if it has selected the stacks and their values. */
+  readonly defaultName?: string | undefined;
 }
 
 /**
  * Discovers a project and applies its configuration.
  *
  * @param files - By default, all files of the project
+ * @param ignoresDefault - Whether `defaultEnvironment` selects only its entry in the configuration
  * @throws UserError if the directory or the configuration is invalid
  */
 export async function loadProject(
   request: CheckRequest,
   files?: ProjectFiles,
+  ignoresDefault = false,
 ): Promise<LoadedProject> {
   if (request.assembly !== undefined) {
     validateDirectory(request.directory ?? '.');
     return addGivenValues(loadAssemblyProject(request, files), request);
   }
-  const discovered = await (files ? discoverFiles(files, request) : discoverWithoutConfig(request));
-  const loaded = configureProject(discovered, request);
+  const all = files ?? listFiles(request);
+  const loaded = ignoresDefault
+    ? configureProject(await discoverFiles(all, request), request)
+    : await loadSelected(all, request);
   const { templates = [], environment } = request;
   const findUndeployed = ({ project }: LoadedProject) =>
     templates.find((path) => project.stacks.every((one) => one.template !== path));
@@ -74,7 +82,27 @@ export async function loadEnvironment(
   const request = { ...shared, ...(environment !== undefined && { environment }) };
   if (request.assembly !== undefined)
     return addGivenValues(loadAssemblyProject(request, files), request);
-  return configureProject(await discoverFiles(files, request), request);
+  return loadSelected(files, request);
+}
+
+/** Without `--environment`, the default of the configuration selects as that option would. */
+async function loadSelected(files: ProjectFiles, request: CheckRequest): Promise<LoadedProject> {
+  const name = request.environment ? undefined : findDefaultName(files.directory, request.config);
+  const load = async (environment: string | undefined, stage?: string): Promise<LoadedProject> =>
+    configureProject(
+      await discoverFiles(files, { ...request, ...(environment && { environment }) }),
+      request,
+      stage,
+    );
+  if (name === undefined) return load(undefined);
+  const named = await load(name, name);
+  const { environment, deployments } = named.project;
+  if (deployments.length === 0 || (environment && namesEnvironment(environment, name)))
+    return { ...named, defaultName: name };
+  request.note?.(
+    `defaultEnvironment has no effect, because the project has no environment "${name}". It has ${deployments.map((one) => one.environment).join(', ')}`,
+  );
+  return load(undefined);
 }
 
 function addGivenValues(loaded: LoadedProject, request: CheckRequest): LoadedProject {
@@ -84,6 +112,7 @@ function addGivenValues(loaded: LoadedProject, request: CheckRequest): LoadedPro
 function configureProject(
   { project: discovered, files }: LoadedProject,
   request: CheckRequest,
+  defaultName?: string,
 ): LoadedProject {
   const { config: file, environment, context, templates } = request;
   const config = readProjectConfig(files.directory, { file, environment });
@@ -110,7 +139,7 @@ function configureProject(
   };
   const named = listed ? { ...configured, ...listed } : configured;
   const selection = {
-    name: config?.environment ?? environment,
+    name: config?.environment ?? environment ?? defaultName,
     isRequested: environment !== undefined,
     isConfigured: !!listed,
     context,
@@ -134,10 +163,12 @@ function configureProject(
 }
 
 export async function discoverWithoutConfig(request: CheckRequest): Promise<LoadedProject> {
-  const { directory = '.' } = request;
+  return discoverFiles(listFiles(request), request);
+}
+
+function listFiles({ directory = '.', templates }: CheckRequest): ProjectFiles {
   validateDirectory(directory);
-  const files = nameTemplate(listProjectFiles(toInputPath(directory)), request.templates);
-  return discoverFiles(files, request);
+  return nameTemplate(listProjectFiles(toInputPath(directory)), templates);
 }
 
 export async function discoverFiles(

@@ -1,9 +1,15 @@
 import { isAbsolute } from 'node:path';
-import { formatChoices, suggestName, UserError } from '../../../base/common/index.ts';
+import {
+  formatChoices,
+  omitUndefined,
+  suggestName,
+  UserError,
+} from '../../../base/common/index.ts';
 import { join, receiveAbort } from '../../../base/host/index.ts';
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { keepDeclaredParameters } from '../../../deploy/targets/base-targets.ts';
+import type { ProjectValues } from '../../../deploy/targets/resolve-target.ts';
 import { addOrigins, openTargets, resolveStackName } from '../../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
 import {
@@ -129,16 +135,23 @@ export async function openTemplates(
       unchecked.push({ origin: stack.template, result: reportUnusable(error, stack.name) });
     }
   }
-  const shared = { ...scenario?.parameters, ...request.parameterOverrides };
   return {
     groups: groupLinkedStacks(
       stacks.map(keepDeclaredParameters),
       new Map(project.stacks.map(({ name, group }) => [name, group])),
     ),
     unchecked,
-    choices: stacks.flatMap((stack) => listIgnoredParameters(stack, shared)),
+    choices: stacks.flatMap(listIgnoredParameters),
     assemblies: [],
   };
+}
+
+/** @throws UserError if a source of the values is malformed */
+export function toProjectValues(project: Project, stack: ProjectStack): ProjectValues {
+  rejectMalformed(stack.unread, project.directory);
+  const { parameters, parameterSources, origins } = stack;
+  const parametersFile = stack.parametersFile && resolveProjectPath(project, stack.parametersFile);
+  return omitUndefined({ parametersFile, parameters, parameterSources, origins });
 }
 
 function openTemplate(
@@ -147,31 +160,28 @@ function openTemplate(
   request: CheckRequest,
   scenario: Scenario | undefined,
 ): readonly LinkedTarget[] {
-  const { name, parametersFile, parameterSources = {}, dependsOn = [] } = stack;
-  rejectMalformed(stack.unread, project.directory);
+  const { name, dependsOn = [] } = stack;
   const target = resolveProjectPath(project, stack.template);
   const { stacks, notes } = openTargets(
     {
-      ...toTargetOptions(target, { ...project, ...stack }, request),
+      ...toTargetOptions(target, { ...project, ...stack, parameters: {} }, request),
       ...(name !== resolveStackName({ target }) && { stackName: name }),
-      ...(parametersFile && { parametersFile: resolveProjectPath(project, parametersFile) }),
+      projectValues: toProjectValues(project, stack),
     },
     scenario,
   );
   for (const note of notes) request.note?.(note);
-  const given = { ...scenario?.parameters, ...request.parameterOverrides };
   const importers = (project.otherImporters ?? [])
     .filter((one) => one.stack.template !== stack.template && mayShareExports(one.stack, stack))
     .flatMap(({ stack: { name: stackName }, names }) =>
       names.map((exportName) => ({ stackName, exportName })),
     );
   return stacks.map((opened) => {
-    const sources = Object.entries(parameterSources).filter(
-      ([key]) => Object.hasOwn(getDeclarations(opened), key) && !Object.hasOwn(given, key),
-    );
+    // The project also knows something about the inputs to which it gives no value.
     const origins = (stack.origins ?? []).filter(
-      ({ input, name: key }) => input !== 'parameter' || !Object.hasOwn(given, key),
+      ({ input, name: key }) => input !== 'parameter' || !Object.hasOwn(opened.parameters, key),
     );
+    const sources = Object.values(opened.parameterSources ?? {});
     return {
       ...addOrigins(opened, origins),
       openParameters: Object.keys(getDeclarations(opened)).filter(
@@ -181,18 +191,14 @@ function openTemplate(
       ...(stack.renamedTo && { renamedTo: stack.renamedTo }),
       ...(stack.isAttached && { isAttached: true as const }),
       projectExports: project.exports ?? [],
-      dependsOn: [...dependsOn, ...sources.map(([, source]) => source.stack)],
-      ...(sources.length > 0 && { parameterSources: Object.fromEntries(sources) }),
+      dependsOn: [...dependsOn, ...sources.map((source) => source.stack)],
     };
   });
 }
 
 /** Like `aws cloudformation deploy`, a stack ignores the values that it does not declare. */
-function listIgnoredParameters(stack: LinkedTarget, shared: object): readonly ProjectChoice[] {
-  const declared = getDeclarations(stack);
-  const names = Object.keys(stack.parameters).filter(
-    (name) => !Object.hasOwn(declared, name) && !Object.hasOwn(shared, name),
-  );
+function listIgnoredParameters(stack: LinkedTarget): readonly ProjectChoice[] {
+  const { ignoredParameters: names = [] } = stack;
   if (names.length === 0) return [];
   const reason = `the template does not declare ${names.join(', ')}`;
   return [{ kind: 'parameters', subject: stack.stackName, chosen: null, reason }];

@@ -6,8 +6,10 @@ import { existsSync } from '../../../base/host/index.ts';
 import { listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
 import { toStorableText } from '../../../deploy/planning/check-request.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
+import { toDisplayPath } from '../../../deploy/targets/display-path.ts';
 import { readText } from '../../../deploy/targets/read-text.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import { findSource } from '../../../deploy/workspace/stack-source.ts';
 import { parseTemplate } from '../../../input/template/index.ts';
 import { getStackSettings, type World } from '../../../runtime/world/index.ts';
 import { listNeighbors, listTreeModels, surveyStacks, usesStacks } from './needed-stacks.ts';
@@ -23,7 +25,8 @@ export function warnOfChangedStacks(
   const others = listNeighbors(world, target.place).filter(
     (one) => !stacks.some(({ stackName }) => stackName === one.stackName),
   );
-  const changed = others.filter((stack) => hasChanged(world, stack));
+  const getFile = (stack: Stack): string => toDisplayPath(findSource(context.tx, stack).path);
+  const changed = others.filter((stack) => hasChanged(world, stack, getFile(stack)));
   if (changed.length === 0) return stacks;
   const used = new Set<Stack>();
   const visit = (models: Parameters<typeof usesStacks>[0]): void => {
@@ -34,26 +37,24 @@ export function warnOfChangedStacks(
     }
   };
   visit(surveyStacks(context, stacks).map(({ model }) => model));
-  const warnings = changed.filter((one) => used.has(one)).map((one) => describeChange(target, one));
+  const warnings = changed
+    .filter((one) => used.has(one))
+    .map((one) => describeChange(target, one, getFile(one)));
   return [
     ...stacks.slice(0, -1),
     { ...target, annotations: [...(target.annotations ?? []), ...warnings] },
   ];
 }
 
-function getTemplateFile({ model }: Stack): string {
-  return Object.values(model.resources)[0]?.source.file ?? '';
-}
-
-/** The path is relative to the directory of an earlier command. Comments and formatting are no change. */
-function hasChanged(world: World, stack: Stack): boolean {
-  const [file, saved] = [getTemplateFile(stack), stack.model.body?.original];
+/** Comments and formatting are no change. */
+function hasChanged(world: World, stack: Stack, file: string): boolean {
+  const saved = stack.model.body?.original;
   if (saved === undefined) return false;
   if (!existsSync(file)) return getStackSettings(world, stack)?.isAdded === true;
   try {
     const text = readText(file, '');
     const ids = Object.keys(stack.model.resources);
-    // The path can lead to the template of another project.
+    // The path can now have an unrelated template.
     if (text === saved || ids.filter((id) => text.includes(id)).length < ids.length / 2)
       return false;
     const read = (one: string): string => JSON.stringify(parseTemplate(one, file).body);
@@ -64,8 +65,7 @@ function hasChanged(world: World, stack: Stack): boolean {
   }
 }
 
-function describeChange({ stackName }: StackTarget, stack: Stack): Finding {
-  const file = getTemplateFile(stack);
+function describeChange({ stackName }: StackTarget, stack: Stack, file: string): Finding {
   const exists = existsSync(file);
   return {
     code: 'EDIT-NOT-DEPLOYED',

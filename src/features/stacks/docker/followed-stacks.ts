@@ -1,6 +1,5 @@
 // Deploys the edits of the saved stacks that a target needs, if `deploy` has added them.
 
-import { basename } from 'node:path';
 import { digestSecret, quoteShellWord } from '../../../base/common/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
 import { findStack, listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
@@ -10,6 +9,7 @@ import {
   type LinkedTarget,
 } from '../../../deploy/planning/parameter-sources.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
+import { compareSource } from '../../../deploy/workspace/stack-source.ts';
 import {
   getDeclarations,
   getDefault,
@@ -46,7 +46,8 @@ export function followSavedStacks(
     ({ source, stack }) =>
       !context.request.remove &&
       getStackSettings(world, stack)?.isAdded &&
-      hasSameFileName(stack, source),
+      // Another project can have a stack of the same name in the state directory.
+      compareSource(context.tx, stack, source.template.file) !== 'other',
   );
   const names = followed.map(({ stack }) => stack.stackName);
   const renamed = new Map(needed.map(({ source, stack }) => [source.stackName, stack.stackName]));
@@ -84,7 +85,7 @@ function listNeededStacks(
   const models = surveyStacks(context, stacks).map(({ model }) => model);
   const needed: NeededStack[] = [];
   for (const source of linked.slice(0, -1).toReversed()) {
-    const stack = findSavedStack(saved, source);
+    const stack = findSavedStack(context.tx, saved, source);
     if (stack === undefined || needed.some((one) => one.stack === stack)) continue;
     const isUsed =
       usesStacks(models, listStackTree(world.engine, stack)) ||
@@ -96,13 +97,6 @@ function listNeededStacks(
     models.push(...listTreeModels(world, stack));
   }
   return needed;
-}
-
-/** Another project can have a stack of the same name in the state directory. */
-function hasSameFileName({ model }: Stack, { template }: LinkedTarget): boolean {
-  return Object.values(model.resources).some(
-    ({ source }) => basename(source.file) === basename(template.file),
-  );
 }
 
 /** The project supplies only the parameters that have no saved value. */

@@ -15,6 +15,7 @@ import {
 } from '../../../cloudformation/engine/index.ts';
 import { toSavedTarget } from '../../../deploy/execution/other-stacks.ts';
 import { isGeneratedValue } from '../../../deploy/planning/parameter-sources.ts';
+import type { StackPlan } from '../../../deploy/planning/plan-deploy.ts';
 import {
   type DeployContext,
   getSession,
@@ -39,6 +40,14 @@ export function surveyStacks(
   context: DeployContext,
   targets: readonly StackTarget[],
 ): readonly CompiledTemplate[] {
+  return surveyPlans(context, targets).flatMap(({ tree }) => tree);
+}
+
+/** Like `surveyStacks`, with the plan of each root stack. */
+export function surveyPlans(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+): readonly { readonly plan: StackPlan; readonly tree: readonly CompiledTemplate[] }[] {
   const request = { ...omitProgress(context.request), invent: true };
   const forked = {
     ...context,
@@ -56,9 +65,10 @@ export function surveyStacks(
     const plan = planAll(forked, [target]);
     return 'rejection' in plan
       ? []
-      : plan.all
-          .flatMap((one) => listPlannedTree(forked, one, plan.pending))
-          .map(({ compiled }) => compiled);
+      : plan.all.map((one) => ({
+          plan: one,
+          tree: listPlannedTree(forked, one, plan.pending).map(({ compiled }) => compiled),
+        }));
   });
 }
 

@@ -6,12 +6,11 @@ import {
   type LinkedTarget,
 } from '../../../deploy/planning/parameter-sources.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
+import { overlayValues } from '../../../deploy/targets/resolve-target.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import {
-  getDeclarations,
-  getDefault,
-  hasTemplateFile,
-} from '../../../deploy/workspace/stored-parameters.ts';
+import { compareSource } from '../../../deploy/workspace/stack-source.ts';
+import { getDeclarations, getDefault } from '../../../deploy/workspace/stored-parameters.ts';
+import type { Transaction } from '../../../deploy/workspace/transaction.ts';
 import { readPlaceholderTable } from '../../../input/language/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
 import { listNeighbors, listTreeModels, surveyStacks } from './needed-stacks.ts';
@@ -35,7 +34,7 @@ export function addProjectStacks(
   if (own === undefined) return [target];
   const { place } = target;
   const saved = context.tx.worlds.flatMap((world) => listNeighbors(world, place));
-  const findSaved = (one: StackTarget): Stack | undefined => findSavedStack(saved, one);
+  const findSaved = (one: StackTarget): Stack | undefined => findSavedStack(context.tx, saved, one);
   const names = new Map(
     linked.map((one) => [one.stackName, findSaved(one)?.stackName ?? one.stackName]),
   );
@@ -81,10 +80,14 @@ function hasMissingImport(context: DeployContext, target: StackTarget): boolean 
 }
 
 /** The user can have deployed a template under another name than the project has for it. */
-export function findSavedStack(saved: readonly Stack[], target: StackTarget): Stack | undefined {
+export function findSavedStack(
+  tx: Transaction,
+  saved: readonly Stack[],
+  target: StackTarget,
+): Stack | undefined {
   return (
     saved.find((one) => one.stackName === target.stackName) ??
-    saved.find((one) => hasTemplateFile(one, target))
+    saved.find((one) => compareSource(tx, one, target.template.file) === 'same')
   );
 }
 
@@ -94,27 +97,22 @@ function addProjectValues(
   own: LinkedTarget,
   lacksImports: boolean,
 ): LinkedTarget {
-  const isOpen = ([name]: readonly [string, unknown]): boolean =>
-    !Object.hasOwn(target.parameters, name);
+  const isKept = (name: string): boolean =>
+    !lacksImports && getDefault(getDeclarations(target), name) !== undefined;
   const parameters = Object.fromEntries(
-    Object.entries(own.parameters)
-      .filter(isOpen)
-      .filter(([name]) => lacksImports || getDefault(getDeclarations(target), name) === undefined),
+    Object.entries(own.parameters).filter(
+      ([name]) => !isKept(name) && !Object.hasOwn(target.parameters, name),
+    ),
   );
-  const sources = Object.entries(own.parameterSources ?? {}).filter(isOpen);
   const inventions = (own.inventions ?? []).filter(({ name }) => Object.hasOwn(parameters, name));
   const origins = Object.entries(own.origins ?? {}).filter(
     ([, { input, name }]) => input === 'parameter' && Object.hasOwn(parameters, name),
   );
   return {
     ...target,
-    parameters: { ...parameters, ...target.parameters },
-    origins: { ...Object.fromEntries(origins), ...target.origins },
+    ...overlayValues({ ...own, parameters, origins: Object.fromEntries(origins) }, target),
     inventions: [...(target.inventions ?? []), ...inventions],
     invented: [...(target.invented ?? []), ...inventions.map(({ value }) => value)],
-    ...(sources.length > 0 && {
-      parameterSources: { ...Object.fromEntries(sources), ...target.parameterSources },
-    }),
   };
 }
 

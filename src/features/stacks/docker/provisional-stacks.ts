@@ -10,7 +10,7 @@ import { createRunner } from '../../../deploy/execution/run-operation.ts';
 import { getLiveStack, type StackOutcome } from '../../../deploy/outcomes/stack-outcome.ts';
 import { canWaive } from '../../../deploy/pipeline/policy/first-creation.ts';
 import { isGeneratedValue } from '../../../deploy/planning/parameter-sources.ts';
-import { type DeployContext, resolveTarget } from '../../../deploy/planning/plan-stacks.ts';
+import { addSavedValues, type DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import { addPredictions, type PredictedRun } from '../../../deploy/prediction/predict.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Session, Transaction } from '../../../deploy/workspace/transaction.ts';
@@ -47,7 +47,7 @@ export async function undoProvisionalStacks(
     const stack = stacks[index];
     const settings = stack && removed.includes(stack) && world.settings[stack.stackId];
     if (!settings) return { ...target, isProvisional: false };
-    const resolved = resolveTarget({ ...context, tx: start }, target);
+    const resolved = addSavedValues({ ...context, tx: start }, target);
     return { ...resolved, settings, formerOutputs: stack.outputs, isProvisional: false };
   });
   const runner = createRunner(start, {}, { hidden: {}, secrets: {} }, {});

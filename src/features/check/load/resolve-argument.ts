@@ -22,7 +22,7 @@ import { createRevisionError } from './given-assembly.ts';
  *
  * @throws UserError if the argument does not exist, or does not fit the options
  */
-export function resolveTarget(request: CheckRequest): CheckRequest {
+export function resolveArgument(request: CheckRequest): CheckRequest {
   const { directory: path = '.' } = request;
   requireInside(path);
   if (!existsSync(path)) {
