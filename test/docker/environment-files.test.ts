@@ -126,7 +126,7 @@ test('a short value that a container or a test prints alone is neither shown nor
   ];
   const text = JSON.stringify([runs, readState(cli.folder)]);
   assert.match(runs[0].stdout + runs[0].stderr, /the page has \*+/);
-  assert.match(runs[3].stdout, /Error: "\*+" has \*+ and \*+, which is true/);
+  assert.match(runs[3].stdout, /Error: \*+ has \*+ and \*+, which is true/);
   assert.match(runs[4].stdout, /which is true/);
   assert.doesNotMatch(text, new RegExp(`${TOKEN}|swordfish|q4711`));
 });
@@ -160,4 +160,55 @@ test('a task of run gets the file, and a failed preStart quotes no part of a lon
   assert.match(failed.result.setup.obstacles[0].text, /failed with "Error: \*+ was rejected"/);
   assert.doesNotMatch(JSON.stringify([failed, readState(cli.folder)]), /head-7c1/);
   assert.doesNotMatch(JSON.stringify(failed.result.setup), /AWS_ACCESS_KEY_ID/);
+});
+
+test('no form of a secret is in any output, report or saved file, and a live key gets a warning first', async (t) => {
+  const cli = createDockerCli(t);
+  const parts = [
+    'Zk3v9Qe7TxLw',
+    'FirstLine0123abcdef',
+    'SecondLine0123abcdef',
+    'partner-1180',
+    'quince',
+    'medlar',
+  ];
+  const file = String.raw`PAYMENTS=sk_live_${parts[0]}
+SIGNING_KEY=-----BEGIN KEY-----\n${parts[1]}\n${parts[2]}\n-----END KEY-----
+PARTNER_KEYS=${parts[3]},${parts[4]}
+JAVA_OPTS=-Xss1m -Ddb.password=${parts[5]}
+DB_NAME=ledger`;
+  cli.write(`asset.${ASSET}.env`, file);
+  const container = `EnvironmentFiles: [{ Type: s3, Value: 'arn:aws:s3:::assets/${ASSET}.env' }]`;
+  const print = `{ env; printf "$SIGNING_KEY\\n"; echo "$PARTNER_KEYS $JAVA_OPTS" | tr ',= ' '\\n'; echo "Error: no module in /$DB_NAME/app.py"; } >&2`;
+  const options = '--verbose --report html=report.html --report markdown=report.md';
+  const deploy = async (script: string) => {
+    cli.write('web.yml', buildTemplate(await image(t, script), { container }));
+    const run = await cli.run(`deploy web.yml --runtime docker ${options}`);
+    const reports = ['html', 'md'].map((type) =>
+      readFileSync(join(cli.folder, `report.${type}`), 'utf8'),
+    );
+    return { ...run, saved: [...reports, ...readState(cli.folder)] };
+  };
+  const sound = await deploy(`${print}; ${KEEP_RUNNING}`);
+  assert.match(
+    sound.stderr.split(/has started|is running/)[0],
+    /live key in PAYMENTS.*containers.app.environment/,
+  );
+  assert.match(sound.stdout, /warning\[LIVE-KEY\]/);
+  const logs = await cli.run('logs Web');
+  const ran = await cli.run(
+    `run Web -- sh -c ${print.replaceAll(' ', '\t').replace("',=\t'", "',=\\040'")}`,
+  );
+  const crashed = await deploy(`${print}; exit 1`);
+  for (const text of [logs.stdout, ran.stderr, crashed.stdout])
+    assert.match(text, /\/ledger\/app.py/);
+  assert.match(logs.stdout, /DB_NAME=\*+/);
+  assert.doesNotMatch(
+    JSON.stringify([sound, logs, ran, crashed]),
+    RegExp([...parts, 'DB_NAME=ledger'].join('|')),
+  );
+
+  cli.write('overcast-cfn.yml', 'containers: { app: { environment: { PAYMENTS: test } } }');
+  const { stdout, stderr } = await deploy(KEEP_RUNNING);
+  assert.doesNotMatch(stdout + stderr, /live key/);
 });

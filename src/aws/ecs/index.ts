@@ -22,7 +22,6 @@ export {
   listConnectRoutes,
   listDiscoveryHosts,
   listDiscoveryNames,
-  listPossibleHosts,
   listRecordSets,
   listReferencedNames,
   listTaskNames,

@@ -34,13 +34,6 @@ export {
 export { escapeRegExp } from './escape-regexp.ts';
 export type { DetailedFailure, FailureDetail, FailureFormat, FailureParser } from './failure.ts';
 export { defineFailure, withBlockers, withDetail } from './failure.ts';
-export {
-  isPrivateWord,
-  listFileValues,
-  listPrintedForms,
-  maskWords,
-  parseFileReference,
-} from './file-values.ts';
 export { findDeep } from './find-deep.ts';
 export type { DueEntry, DueHeap } from './heap.ts';
 export { createHeap, delayDue, peekDueMs, popDue, pushDue } from './heap.ts';

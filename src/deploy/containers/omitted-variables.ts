@@ -1,6 +1,7 @@
-// Names the variables of environment files that containers did not get.
+// Names the variables of environment files that containers did not get, and the live keys that they got.
 
 import type { Finding } from '../../base/findings/index.ts';
+import { describeLiveKeys } from '../../runtime/containers/index.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 
 /** Includes the services that a rollback has deleted. */
@@ -14,19 +15,25 @@ export function addOmittedVariableWarnings({
     Object.values(world.docker).flatMap(({ omittedVariables }) => omittedVariables?.[arn] ?? []);
   const warnings = [result, ...nested].flatMap(({ stackName, services }) =>
     services.flatMap(({ serviceArn, logicalId }) =>
-      listOmitted(serviceArn).map(
-        ({ container, key, names }): Finding => ({
-          code: 'VARIABLE-WITHHELD',
+      listOmitted(serviceArn).flatMap(({ container, key, names, liveKeys = [] }) => {
+        const common = {
           severity: 'warning',
           stackName,
           logicalId,
           key: container,
-          title: `Container ${container} does not get ${names.join(', ')} from its environment file`,
           where: null,
           evidence: [],
-          hint: `AWS keys and addresses outside the stacks could reach a live system. Set test values under containers.${key}.environment in overcast-cfn.yml.`,
-        }),
-      ),
+        } as const;
+        const withheld: Finding = {
+          ...common,
+          code: 'VARIABLE-WITHHELD',
+          title: `Container ${container} does not get ${names.join(', ')} from its environment file`,
+          hint: `AWS keys and addresses outside the stacks could reach a live system. To pass a test value, or a value that is safe here, set it under containers.${key}.environment in overcast-cfn.yml.`,
+        };
+        const [title, hint] = describeLiveKeys(container, liveKeys, key);
+        const live: Finding = { ...common, code: 'LIVE-KEY', title, hint };
+        return [...(names[0] ? [withheld] : []), ...(liveKeys[0] ? [live] : [])];
+      }),
     ),
   );
   return [...findings, ...warnings];

@@ -172,3 +172,11 @@ export {
   type SecretResolver,
   type UnresolvedSecret,
 } from './values.ts';
+export { classifyVariable, describeLiveKeys } from './variables/classify.ts';
+export {
+  createVariableMasks,
+  listFileValues,
+  parseFileReference,
+  type Variable,
+  type VariableMasks,
+} from './variables/mask.ts';

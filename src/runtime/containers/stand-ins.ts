@@ -31,8 +31,9 @@ export function recordStandIns(state: ContainerRuntimeState, task: ContainerTask
     ].map((one) => ({ ...one, ...(entryKey !== container && { entryKey }) }));
   });
   state.standIns = { ...state.standIns, [spec.owner]: all };
-  const omitted = Object.entries(local ?? {}).flatMap(([container, { key, omittedVariables }]) =>
-    omittedVariables ? { container, key, names: omittedVariables } : [],
+  const omitted = Object.entries(local ?? {}).flatMap(
+    ([container, { key, omittedVariables: names = [], liveKeys }]) =>
+      names[0] || liveKeys ? { container, key, names, ...(liveKeys && { liveKeys }) } : [],
   );
   if (omitted.length > 0 || state.omittedVariables?.[spec.owner])
     state.omittedVariables = { ...state.omittedVariables, [spec.owner]: omitted };

@@ -55,6 +55,8 @@ export interface ContainerRuntimeState extends ObservationState {
       readonly container: string;
       readonly key: string;
       readonly names: readonly string[];
+      /** The variables with a live key that they did get. */
+      readonly liveKeys?: readonly string[];
     }[];
   };
   /** The digests of the settings that have failed. A later step prints those only as comments. */
@@ -328,6 +330,8 @@ export interface LocalContainer {
   readonly addressSettings?: readonly AddressSetting[];
   /** The variables of its environment files that could reach a live system. */
   readonly omittedVariables?: readonly string[];
+  /** Those that it gets, although they have a vendor's live key. */
+  readonly liveKeys?: readonly string[];
   /** Set if a finding prints the entry that would help. `deploy` ends with one block instead. */
   readonly printsEntries?: true;
   readonly preStart?: PreStartCommand;

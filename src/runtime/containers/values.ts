@@ -3,6 +3,7 @@ import type { Redaction } from '../../base/common/index.ts';
 import { findUserCredentials, replaceCredentials } from '../../base/host/index.ts';
 import type { ContainerTask } from './state.ts';
 import { selectImage } from './task-plan.ts';
+import type { Variable } from './variables/mask.ts';
 
 /** Resolves secrets and placeholders, whose values are never persisted. */
 export interface SecretResolver {
@@ -10,7 +11,7 @@ export interface SecretResolver {
   reveal(owner: WorkloadOwner | null, text: string): string | UnresolvedSecret;
   secret(owner: WorkloadOwner | null, valueFrom: string): string | UnresolvedSecret;
   /** Masks the value that a running container got from an environment file. */
-  conceal?(valueFrom: string, value: string): void;
+  conceal?(variable: Variable): void;
   /** The names and ARNs that `--secrets-file` has. */
   readonly givenKeys?: readonly string[];
   /** Lists the secrets and SSM parameters for which a container gets a made-up value. */

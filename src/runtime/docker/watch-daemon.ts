@@ -1,5 +1,11 @@
-import { listFileValues, type TaskId } from '../../base/common/index.ts';
-import { LABEL, type TaskTracker, type TrackedTask, toContainerName } from '../containers/index.ts';
+import type { TaskId } from '../../base/common/index.ts';
+import {
+  LABEL,
+  listFileValues,
+  type TaskTracker,
+  type TrackedTask,
+  toContainerName,
+} from '../containers/index.ts';
 import { inspectContainer } from './client/containers.ts';
 import { watchContainers } from './client/events.ts';
 import type { DockerContext } from './context.ts';
@@ -58,7 +64,7 @@ export async function syncContainers(
       tracked.task.spec.containers.find((one) => one.name === container) ?? {};
     // A container of an earlier command can print a value that its source no longer has.
     for (const one of listFileValues(secrets, inspected?.variables ?? []))
-      context.values.conceal?.(one.valueFrom, one.value);
+      context.values.conceal?.(one);
     if (inspected?.isRunning === true) {
       emitHealth(context, tracked, container, inspected);
       continue;

@@ -1,4 +1,4 @@
-import { mayNameSecret, suggestName } from '../../../base/common/index.ts';
+import { suggestName } from '../../../base/common/index.ts';
 import type { UnknownHost } from '../../../base/events/index.ts';
 import { listResourcesOfType } from '../../resources/index.ts';
 import { listDiscoveryHostnames, lookUpNamespace } from '../../servicediscovery/index.ts';
@@ -142,36 +142,4 @@ export function isWrittenHost(
       ? [...entryPoint, ...command]
       : environment.flatMap(({ name, value }) => (name === variable ? value : []));
   return texts.some((text) => text.toLowerCase().includes(host));
-}
-
-/** Variables whose values can have dots without being addresses. */
-const DOTTED_NAME =
-  /(MODULE|FILE(NAME)?|PATH|DIR|APP|CLASS|VERSION|MODEL(_ID)?|E?MAIL|FROM|ALLOWED_HOSTS)$/i;
-/** As in a connection string of ADO.NET or libpq, or in a JSON object. */
-const HOST_FIELD =
-  /\b(?:host(?:name|addr)?|server|data source)"?\s{0,9}[=:]\s{0,9}["']?(?:tcp:)?([\w.-]+)/gi;
-const NAME_AND_PORT = /(?<![\w.:-])([a-z][\w-]{0,62}):\d{2,5}(?![\w@:])/gi;
-const IPV6_ADDRESS = /(?<![\w:])[23f][\da-f]{3}(?::[\da-f]{0,4}){2,7}/gi;
-
-/** Lists whatever in a value could lead a program to another machine. It errs toward listing too much. */
-export function listPossibleHosts(variable: string, value: string): readonly string[] {
-  const text = value.trim().replace(/^(["'])(.*)\1$/, '$2');
-  const isName =
-    DOTTED_NAME.test(variable) || (mayNameSecret(variable) && !/DSN|CONN|UR[LI]/i.test(variable));
-  const written = findAddresses({ variable, text }, { has: () => true })
-    .filter(({ host, form, port }) =>
-      form === undefined
-        ? port !== undefined ||
-          (!isName &&
-            (IP_ADDRESS.test(host) || /\w\.[a-z]{2,}$/.test(host)) &&
-            !text.replaceAll('//', ' ').includes(`/${host}`))
-        : !HOSTLESS_SCHEME.test(form),
-    )
-    .map(({ host }) => host);
-  const others = [HOST_FIELD, NAME_AND_PORT, IPV6_ADDRESS].flatMap((pattern) => [
-    ...text.matchAll(pattern),
-  ]);
-  return [...written, ...others.map(([all, host = all]) => host.toLowerCase())].filter(
-    (host) => !LOCAL_HOST.test(host),
-  );
 }

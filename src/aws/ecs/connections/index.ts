@@ -9,7 +9,7 @@ export {
 } from './access.ts';
 export { omitUnattempted } from './attempts.ts';
 export { listCalledResources } from './called-resources.ts';
-export { isWrittenHost, listConfiguredHosts, listPossibleHosts } from './configured-hosts.ts';
+export { isWrittenHost, listConfiguredHosts } from './configured-hosts.ts';
 export { indexEndpoints, listRecordSets } from './endpoints.ts';
 export { describeConnectionFailures } from './failures.ts';
 export {

@@ -12,7 +12,6 @@ import {
   type StackService,
 } from '../../../deploy/outcomes/stack-services.ts';
 import { configureTask } from '../../../runtime/backends/containers/configure-task.ts';
-import { isAwsLogin } from '../../../runtime/backends/containers/environment-files.ts';
 import { createValueSource } from '../../../runtime/backends/containers/values.ts';
 import type { SensitiveValues } from '../../../runtime/backends/sensitive-values.ts';
 import {
@@ -22,6 +21,7 @@ import {
 } from '../../../runtime/backing/index.ts';
 import {
   type ContainerTask,
+  classifyVariable,
   type TaskStandIn,
   toStandIns,
 } from '../../../runtime/containers/index.ts';
@@ -81,7 +81,7 @@ export function listSetupContainers(
         const fillers = variables
           .filter(
             ({ name, value }) =>
-              (omitted.includes(name) && !isAwsLogin(name)) ||
+              (omitted.includes(name) && !classifyVariable(name, value).isAwsLogin) ||
               (definition.secrets.some((one) => one.name === name) && FILLER.test(value)),
           )
           .filter(({ name }) => standIns.every(({ variable }) => variable !== name))

@@ -6,6 +6,7 @@ import { listSignIns } from '../../../deploy/outcomes/local-sign-in.ts';
 import { listUserPools, namesPool } from '../../../runtime/backing/index.ts';
 import {
   type ConfigEntry,
+  classifyVariable,
   listNamedStandIns,
   readServerVariable,
 } from '../../../runtime/containers/index.ts';
@@ -24,6 +25,7 @@ const ABSENT_SERVICES: readonly (readonly [name: string, sign: RegExp, topic: Re
 ];
 const SWITCH =
   /(MODE|PROVIDER|ENABLED?|DISABLED?|BACKEND|DRIVER|STRATEGY|TRANSPORT)$|^(USE|ENABLE|DISABLE|SKIP|MOCK)_/i;
+const RESERVED_HOST = /(^|\.)(example(\.(com|net|org))?|test|invalid)$/;
 const NAMES_SHOWN = 3;
 
 /** @param taken - The entries of other obstacles */
@@ -46,7 +48,7 @@ export function listValueObstacles(
     const names = named.length > 0 ? named : listOpen(standIns);
     if (names.length === 0 || (named.length === 0 && !container.service)) return [];
     const entries = names.map((name) => {
-      const [value] = named.length > 0 ? facts.hints.listExamples(name) : [];
+      const [value] = named.length > 0 ? listSafeExamples(facts, name) : [];
       const path = ['containers', key, 'environment', name];
       return value === undefined
         ? ({ path, value: '<test value>', isOpen: true } as const)
@@ -88,15 +90,25 @@ export function listAbsentServices(facts: SetupFacts): readonly Obstacle[] {
       )
         return [];
       const entries = (switches.length > 0 ? switches : signs.slice(0, 1)).map((variable) => {
-        const example = facts.hints
-          .listExamples(variable)
-          .find((one) => one !== values.get(variable));
+        const example = listSafeExamples(facts, variable).find(
+          (one) => one !== values.get(variable),
+        );
         const value = switches.length > 0 ? (example ?? '<value that switches it off>') : '';
         return { path: ['containers', key, 'environment', variable], value, isOpen: true } as const;
       });
       const text = `Container ${definition.name} uses ${name}, which does not run here. If the application can do without it, switch it off with a test value for ${formatNames(entries.map(({ path }) => path.at(-1) ?? ''))}`;
       return { text, entries };
     });
+  });
+}
+
+/** An example file can have a real secret, or the address of a live system. */
+function listSafeExamples({ hints }: SetupFacts, variable: string): readonly string[] {
+  return hints.listExamples(variable).filter((value) => {
+    const { hosts, secrets, isAwsLogin } = classifyVariable(variable, value);
+    // A name without dots, or under a reserved domain, leads nowhere.
+    const isLive = hosts.some((host) => host.includes('.') && !RESERVED_HOST.test(host));
+    return !isLive && !isAwsLogin && secrets.length === 0;
   });
 }
 

@@ -12,7 +12,6 @@ import {
   type LocalSettings,
   listContainerKeys,
   listDatabaseReferences,
-  mayNameSecret,
   mergeContainerEntries,
 } from '../../../base/common/index.ts';
 import { revealVariables } from '../../backing/index.ts';
@@ -20,6 +19,8 @@ import {
   type AddressSetting,
   type ConfiguredTask,
   type ContainerStackOptions,
+  classifyVariable,
+  describeLiveKeys,
   digestSetting,
   readServerVariable,
   type SecretResolver,
@@ -41,10 +42,12 @@ export interface TaskConfiguration {
   readonly listGiven?: GivenVariableReader;
   /** Receives the names of the variables that get a test value, and of those that do not. */
   note?(text: string): void;
+  /** Receives what the user must know before a container starts. */
+  warn?(text: string): void;
 }
 
 export function configureTask(
-  { world, entries, values, settings, printsEntries, listGiven, note }: TaskConfiguration,
+  { world, entries, values, settings, printsEntries, listGiven, note, warn }: TaskConfiguration,
   spec: WorkloadSpec,
   owner: ContainerStackOptions,
 ): ConfiguredTask {
@@ -81,10 +84,12 @@ export function configureTask(
     const { used, ...variables } = setTestValues(definition, { environment }, failsOnAws);
     const sentences = describeValues(name, { environment }, used);
     for (const text of sentences) note?.(text);
-    const { omitted, ...loaded } = addFileVariables({ world, values }, spec, {
+    const { omitted, liveKeys, ...loaded } = addFileVariables({ world, values }, spec, {
       ...definition,
       ...variables,
     });
+    if (liveKeys.length > 0)
+      warn?.(describeLiveKeys(name, liveKeys, found.at(-1) ?? name).join('. '));
     const written = found.flatMap((key) =>
       used.map((variable) => ({ key, variable, value: entries[key]?.environment?.[variable] })),
     );
@@ -97,6 +102,7 @@ export function configureTask(
         testVariables: used,
         ...(addressSettings.length > 0 && { addressSettings }),
         ...(omitted.length > 0 && { omittedVariables: omitted }),
+        ...(liveKeys.length > 0 && { liveKeys }),
         ...(printsEntries && { printsEntries }),
         ...(entry.preStart && { preStart: entry.preStart }),
         ...(preStartLine && { preStartLine }),
@@ -182,11 +188,11 @@ function addFileVariables(
   { world, values }: Pick<TaskConfiguration, 'world' | 'values'>,
   spec: WorkloadSpec,
   definition: ContainerDefinition,
-): ContainerDefinition & { readonly omitted: readonly string[] } {
+): ContainerDefinition & Readonly<Record<'omitted' | 'liveKeys', readonly string[]>> {
   const { environment, secrets, unread } = definition;
-  if (!unread.includes('environmentFiles')) return { ...definition, omitted: [] };
+  if (!unread.includes('environmentFiles')) return { ...definition, omitted: [], liveKeys: [] };
   const { variables, isComplete } = listFileVariables(world, spec, definition.name);
-  if (variables.length === 0) return { ...definition, omitted: [] };
+  if (variables.length === 0) return { ...definition, omitted: [], liveKeys: [] };
   const added = variables.filter(({ name }) =>
     [...environment, ...secrets].every((one) => one.name !== name),
   );
@@ -199,13 +205,17 @@ function addFileVariables(
   })
     .filter(({ name, value }) => namesOutsideHost([world], name, value))
     .flatMap(({ name }) => readServerVariable(name)?.kind ?? []);
-  const readable = revealVariables(values, spec, { ...definition, environment: [], secrets: added })
-    .map(({ name }) => name)
+  const passed = revealVariables(values, spec, { ...definition, environment: [], secrets: added })
+    .map(({ name, value }) => ({
+      name,
+      isGiven: values.givenKeys?.includes(name),
+      ...classifyVariable(name, value),
+    }))
     .filter(
-      (name) =>
-        values.givenKeys?.includes(name) ||
-        !(mayNameSecret(name) && liveKinds.some((kind) => kind === readServerVariable(name)?.kind)),
+      ({ name, isGiven, secrets: parts }) =>
+        isGiven || !(parts[0] && liveKinds.some((kind) => kind === readServerVariable(name)?.kind)),
     );
+  const readable = passed.map(({ name }) => name);
   const omitted = added.flatMap(({ name }) => (readable.includes(name) ? [] : name));
   return {
     ...definition,
@@ -214,6 +224,7 @@ function addFileVariables(
       (field) => field !== 'environmentFiles' || !isComplete || omitted.length > 0,
     ),
     omitted,
+    liveKeys: passed.flatMap(({ name, isGiven, isLiveKey }) => (isLiveKey && !isGiven ? name : [])),
   };
 }
 

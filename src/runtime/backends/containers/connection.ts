@@ -5,6 +5,7 @@ import {
   assertDefined,
   type EnvironmentKey,
   getNextWakeMs,
+  type Note,
   reportWait,
   type ServiceArn,
   type TaskId,
@@ -111,8 +112,8 @@ function toTaskConfiguration({ world, worlds, known, progress }: ConnectOptions)
   const { hidden, secrets, containers: entries } = known;
   const values = createValueSource([world, ...worlds], { hidden, secrets });
   const noted = new Set<string>();
-  const note = (text: string) => {
-    if (!noted.has(text)) progress.note?.(text, 'setting');
+  const note: Note = (text, kind) => {
+    if (!noted.has(text)) progress.note?.(text, kind);
     noted.add(text);
   };
   const listGiven = createGivenVariableReader(world, worlds, known);
@@ -124,7 +125,8 @@ function toTaskConfiguration({ world, worlds, known, progress }: ConnectOptions)
       settings: known.local,
       printsEntries: known.printsEntries,
       listGiven,
-      note,
+      note: (text: string) => note(text, 'setting'),
+      warn: (text: string) => note(`warning: ${text}`),
     }
   );
 }

@@ -1,15 +1,9 @@
 // Reads the environment files that the stacks upload. They may hold production values, so a task has
 // only a reference to each variable, which is resolved like a secret.
 
-import { indexEndpoints, listPossibleHosts } from '../../../aws/ecs/index.ts';
+import { indexEndpoints } from '../../../aws/ecs/index.ts';
 import type { ContainerDefinition, WorkloadSpec } from '../../../aws/task-runtime/index.ts';
-import {
-  type EnvironmentKey,
-  filterObjects,
-  isDistinctive,
-  isPrivateWord,
-  listPrintedForms,
-} from '../../../base/common/index.ts';
+import { type EnvironmentKey, filterObjects } from '../../../base/common/index.ts';
 import {
   existsSync,
   join,
@@ -25,15 +19,13 @@ import {
   listDeployments,
   readContent,
 } from '../../backing/aws/file-sources.ts';
+import { classifyVariable, createVariableMasks, type Variable } from '../../containers/index.ts';
 import { createEcsContext, listAllStacks, type World } from '../../world/index.ts';
-import { notePassword, noteWord } from './saved-output.ts';
+import { hasNotedVariable, noteVariable } from './saved-output.ts';
 
 const BYTES_MAX = 1_000_000;
 /** Another text before an equals sign can be a line of a private key, which must not be saved as a name. */
 const ASSIGNMENT = /^([A-Za-z_][\w.:-]{0,99})=(?!=$)(.+)$/;
-const AWS_LOGIN =
-  /^AWS_(PROFILE|ROLE_ARN|WEB_IDENTITY|CONTAINER_|BEARER_TOKEN|ENDPOINT_URL)|(AWS|S3|SES|SQS)\w*_(SECRET(_KEY)?|KEY(_ID)?|(SESSION|SECURITY)_TOKEN)$|SECRET_?ACCESS_?KEY|ACCESS_?KEY_?ID/i;
-const ACCESS_KEY = /\bA[KS]IA[A-Z\d]{16}\b/;
 
 /**
  * As the ECS agent does, keeps quotation marks and spaces, and skips empty values.
@@ -121,45 +113,36 @@ export function readFileVariable(
   name: string,
 ): string | undefined {
   const value = readEnvironmentFile(worlds, file)?.get(name);
-  if (
-    value === undefined ||
-    isAwsLogin(name) ||
-    ACCESS_KEY.test(value) ||
-    namesOutsideHost(worlds, name, value)
-  )
-    return undefined;
-  concealFileVariable(worlds, name, value);
+  if (value === undefined) return undefined;
+  const { isAwsLogin, hosts } = classifyVariable(name, value);
+  if (isAwsLogin || isOutside(worlds, hosts, value)) return undefined;
+  concealFileVariable(worlds, { name, value });
   return value;
 }
 
-/** A common setting, such as `true`, is masked only after its name. */
-export function concealFileVariable(worlds: readonly World[], name: string, value: string): void {
+/** Hides a value in all that the command shows or saves. */
+export function concealFileVariable(worlds: readonly World[], variable: Variable): void {
+  if (hasNotedVariable(worlds, variable)) return;
   const stacks = listAllStacks(worlds);
   const resources = stacks.flatMap((stack) => Object.values(stack.resources));
   // The name of a stack or a resource is no secret, and the result must be able to show it.
   const isShown = (form: string): boolean =>
     stacks.some(({ stackName }) => stackName.includes(form)) ||
     resources.some(({ physicalId }) => physicalId?.includes(form));
-  if (isShown(value)) return;
   const stated = JSON.stringify(
     resources.flatMap(({ type, properties }) =>
       type === 'AWS::ECS::TaskDefinition' ? properties : [],
     ),
   );
-  const labeled = isDistinctive(value) ? [] : [`${name}=${value}`, `${name}: ${value}`];
-  for (const form of [...listPrintedForms(value), ...labeled].filter((one) => !isShown(one))) {
-    notePassword(worlds, form);
-    if (isPrivateWord(form, stated)) noteWord(worlds, form);
-  }
-}
-
-/** The emulator supplies these, so a container needs no value for them. */
-export function isAwsLogin(name: string): boolean {
-  return AWS_LOGIN.test(name);
+  const { values, maskRest } = createVariableMasks([variable], stated);
+  noteVariable(worlds, variable, { values: values.filter((form) => !isShown(form)), maskRest });
 }
 
 export function namesOutsideHost(worlds: readonly World[], name: string, value: string): boolean {
-  const hosts = listPossibleHosts(name, value);
+  return isOutside(worlds, classifyVariable(name, value).hosts, value);
+}
+
+function isOutside(worlds: readonly World[], hosts: readonly string[], value: string): boolean {
   if (hosts.length === 0) return false;
   const indexes = worlds.flatMap((world) =>
     (Object.keys(world.accounts) as EnvironmentKey[]).map((env) =>

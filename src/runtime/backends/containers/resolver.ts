@@ -11,7 +11,6 @@ import {
   asText,
   type EnvironmentKey,
   getOwnMember,
-  parseFileReference,
   type ServiceArn,
 } from '../../../base/common/index.ts';
 import {
@@ -20,6 +19,7 @@ import {
   stripDigest,
 } from '../../../input/language/index.ts';
 import type { SecretResolver, UnresolvedSecret } from '../../containers/index.ts';
+import { parseFileReference } from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 import type { revealReferences } from './database-references.ts';
@@ -72,10 +72,7 @@ export function createResolver(
       });
       return unknown[0] === undefined ? revealed : { unknown: unknown[0] };
     },
-    conceal(valueFrom, value) {
-      const variable = parseFileReference(valueFrom);
-      if (variable) concealFileVariable(worlds, variable.name, value);
-    },
+    conceal: (variable) => concealFileVariable(worlds, variable),
     secret(service, valueFrom) {
       const variable = parseFileReference(valueFrom);
       if (variable) {

@@ -10,11 +10,12 @@ import {
   type JsonValue,
   mapStrings,
   maskOutput,
-  maskWords,
   mayNameSecret,
+  memoizeWeakly,
   parseObject,
 } from '../../../base/common/index.ts';
 import { noteSecrets } from '../../../base/host/index.ts';
+import type { Variable, VariableMasks } from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 
@@ -44,12 +45,20 @@ export function notePassword(worlds: readonly World[], password: string): void {
     passwordsOfWorlds.set(world, new Set([...(passwordsOfWorlds.get(world) ?? []), ...forms]));
 }
 
-const wordsOfWorlds = new WeakMap<World, readonly string[]>();
+const getVariableMasks = memoizeWeakly((_: World) => new Map<string, VariableMasks>());
 
-/** Notes a short value of an environment file, which is masked only as a whole word. */
-export function noteWord(worlds: readonly World[], word: string): void {
-  for (const world of worlds)
-    wordsOfWorlds.set(world, [...new Set([...(wordsOfWorlds.get(world) ?? []), word])]);
+/** Notes a variable of an environment file that a container gets. */
+export function noteVariable(
+  worlds: readonly World[],
+  { name, value }: Variable,
+  masks: VariableMasks,
+): void {
+  noteSecrets(masks.values);
+  for (const world of worlds) getVariableMasks(world).set(`${name}=${value}`, masks);
+}
+
+export function hasNotedVariable(worlds: readonly World[], { name, value }: Variable): boolean {
+  return worlds.every((world) => getVariableMasks(world).has(`${name}=${value}`));
 }
 
 /** @param data - The world, or records of its operations */
@@ -104,7 +113,10 @@ export function maskContainerOutput(lines: readonly string[], world: World): rea
     ),
   );
   const values = [...listSecretValues(world), ...passwords.filter(isDistinctive)];
-  return lines.map((line) => maskWords(maskOutput(line, values), wordsOfWorlds.get(world) ?? []));
+  const masks = [...getVariableMasks(world).values()];
+  return lines.map((line) =>
+    masks.reduce((rest, one) => one.maskRest(rest), maskOutput(line, values)),
+  );
 }
 
 function listSecretValues(world: World): readonly string[] {
@@ -113,6 +125,7 @@ function listSecretValues(world: World): readonly string[] {
     ...Object.values(hidden),
     ...Object.values(secrets),
     ...(passwordsOfWorlds.get(world) ?? []),
+    ...[...getVariableMasks(world).values()].flatMap(({ values }) => values),
   ]
     .flatMap((value) => [value, ...Object.values(parseObject(value) ?? {})])
     .flatMap((value) => (typeof value === 'string' ? value.split('\n') : []))

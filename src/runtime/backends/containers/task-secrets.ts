@@ -1,8 +1,9 @@
 // Identifies the values that a task gets from `--secrets-file` and from the secrets of its stacks, without saving them.
 
 import type { WorkloadSpec } from '../../../aws/task-runtime/index.ts';
-import { digestSecret, parseFileReference } from '../../../base/common/index.ts';
+import { digestSecret } from '../../../base/common/index.ts';
 import type { ContainerTask, SecretResolver } from '../../containers/index.ts';
+import { parseFileReference } from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 import { listFileVariables } from './environment-files.ts';

@@ -5,7 +5,7 @@ import { copyOutput } from '../client/attach.ts';
 import { streamOutput } from '../client/output.ts';
 import type { DockerContext } from '../context.ts';
 import type { CreateContainerRequest } from './create-request.ts';
-import { openOutputMask } from './task-output.ts';
+import { createOutputMask, openOutputMask } from './task-output.ts';
 
 const getOpenOutputs = memoizeWeakly((_: TrackedTask): Promise<unknown>[] => []);
 
@@ -35,13 +35,15 @@ export async function followOutput(
 export async function attachStdout(
   { daemon, onOutput, selectStdout }: DockerContext,
   tracked: TrackedTask,
-  { name, Labels }: CreateContainerRequest,
+  { name, Labels, Env = [] }: CreateContainerRequest,
 ): Promise<{ onStarted(): void } | undefined> {
   const container = Labels?.[LABEL.container];
   const { task } = tracked.task.spec;
   const target = container && selectStdout?.({ task, container });
   if (!target) return undefined;
-  const onErrorLine = (text: string): void => onOutput?.({ task, container, text, isError: true });
+  const mask = createOutputMask(tracked.task, container, Env, true);
+  const onErrorLine = (text: string): void =>
+    onOutput?.({ task, container, text: mask(text), isError: true });
   const { ended } = await copyOutput(daemon, name, target, onErrorLine, tracked.closing);
   ended.catch(() => undefined); // `drainOutput` reports the error, unless the start fails.
   return { onStarted: () => getOpenOutputs(tracked).push(ended) };

@@ -1,15 +1,12 @@
 // Reads what the containers of a task print.
 
+import { maskValues } from '../../../base/common/index.ts';
 import {
-  isDistinctive,
-  isPrivateWord,
+  type ContainerTask,
+  createVariableMasks,
   listFileValues,
-  listPrintedForms,
-  maskValues,
-  maskWords,
   parseFileReference,
-} from '../../../base/common/index.ts';
-import type { ContainerTask } from '../../containers/index.ts';
+} from '../../containers/index.ts';
 import { inspectContainer } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { readLogTail } from '../client/output.ts';
@@ -23,7 +20,7 @@ export interface OutputSource {
 }
 
 /**
- * Masks the short values of environment files, because no later step can tell them from other words.
+ * Masks the short secrets of environment files, and each value after its name, because no later step can tell them from other words.
  *
  * @param masksAll - Also masks the other values, for output that is not diagnosed
  */
@@ -54,11 +51,14 @@ export function createOutputMask(
   masksAll = false,
 ): (text: string) => string {
   const { secrets = [] } = spec.containers.find(({ name }) => name === container) ?? {};
-  const values = listFileValues(secrets, variables).flatMap(({ value }) => listPrintedForms(value));
   const stated = JSON.stringify(
     spec.containers.map(({ secrets: _, ...others }) => Object.values(others)),
   );
-  const words = values.filter((value) => isPrivateWord(value, stated));
-  const others = masksAll ? values.filter(isDistinctive) : [];
-  return (text) => maskWords(maskValues(text, others), words);
+  const { values, maskRest } = createVariableMasks(listFileValues(secrets, variables), stated);
+  if (masksAll) return (text) => maskRest(maskValues(text, values));
+  // A short secret inside a long one must not keep a later step from finding the long one.
+  return (text) => {
+    const hasBoth = values.some((value) => text.includes(value) && maskRest(value) !== value);
+    return maskRest(hasBoth ? maskValues(text, values) : text);
+  };
 }

@@ -1,0 +1,52 @@
+// Says what a variable of an environment file is. Withholding, masking and suggested settings all read this answer.
+
+import { listHosts } from './hosts.ts';
+import { listSecretParts, toWords } from './secret-parts.ts';
+
+/** A variable with none of these is a setting. */
+export interface VariableClass {
+  /** Not empty for an address: the machines that it names, apart from the container's own. */
+  readonly hosts: readonly string[];
+  /** Whether it gives a program credentials for AWS, or sends its calls elsewhere. */
+  readonly isAwsLogin: boolean;
+  /** Not empty for a secret: its value, and the parts that a program can take from it. */
+  readonly secrets: readonly string[];
+  /** Whether it has a vendor's key that says that it is for the live system. */
+  readonly isLiveKey: boolean;
+}
+
+const AWS_SETTING =
+  /^AWS_((DEFAULT_)?PROFILE|ROLE_ARN|WEB_IDENTITY|CONTAINER_|BEARER_TOKEN|ENDPOINT_URL)|SECRET_?ACCESS_?KEY|ACCESS_?KEY_?ID/;
+const AWS_KEY =
+  /(^|_)(AWS|AMAZON|S_?3|SES|SQS|SNS|DYNAMO_?DB)_(\w+_)?(SECRET|(ACCESS|SECRET)?KEY(_?ID)?|(SESSION|SECURITY)_?TOKEN)$/;
+/** The keys and secrets of AWS services that sign no request. */
+const OTHER_KEY = /(^|_)(KMS|OBJECT|PARTITION|SORT|HASH|PRIMARY|ENCRYPTION|CLIENT|PUBLIC|WEBHOOK)_/;
+const ACCESS_KEY = /\bA[KS]IA[A-Z\d]{16}\b/;
+/** As in the keys of Stripe, Razorpay, Mollie, Stytch, Plaid and Braintree. */
+const LIVE_KEY =
+  /(?<![\w-])(?:[a-z]{2,4}_live_[\w-]{4}|(?:[a-z]{2,12}_){0,2}live_(?=[\w-]*[A-Z\d])[\w-]{16}|(?:secret|key|sk|access)-(?:live|production)-[\w-]{8}|access_token\$production\$)/;
+
+export function classifyVariable(name: string, value: string): VariableClass {
+  const words = toWords(name);
+  const text = value.trim().replace(/^(["'])(.*)\1$/, '$2');
+  const isAwsKey = AWS_KEY.test(words) && !OTHER_KEY.test(words);
+  const isLiveKey = LIVE_KEY.test(text);
+  return {
+    hosts: listHosts(words, text),
+    isAwsLogin: isAwsKey || AWS_SETTING.test(words) || ACCESS_KEY.test(text),
+    secrets: listSecretParts(isLiveKey ? 'secret' : name, value),
+    isLiveKey,
+  };
+}
+
+/** @param key - Selects the container in the configuration */
+export function describeLiveKeys(
+  container: string,
+  names: readonly string[],
+  key: string,
+): readonly [fact: string, hint: string] {
+  return [
+    `Container ${container} gets a live key in ${names.join(', ')} from its environment file, so it can change real data`,
+    `To replace it, set a test value under containers.${key}.environment in overcast-cfn.yml.`,
+  ];
+}
