@@ -74,7 +74,7 @@ export function locateNamedStack(
       `Stack ${stackName} exists in several environments: ${candidates.map(toEnvironmentKey).join(', ')}`,
       { hint: 'Select one with --account or --region.' },
     );
-  note?.(describeChoice(stackName, location));
+  note?.(describeChoice(stackName, location, true));
   return location;
 }
 
@@ -95,7 +95,8 @@ export function locateTargets(
     const inherited = Object.fromEntries(unsetEnvFields.map((field) => [field, saved[field]]));
     const place: Environment = { ...target.place, ...inherited };
     const isMoved = !isSamePlace(place, target.place);
-    if (own?.namesakes[0]) note?.(describeChoice(stackName, { ...own, place }));
+    if (own?.namesakes[0])
+      note?.(describeChoice(stackName, { ...own, place }, unsetEnvFields.includes('region')));
     else if (isMoved && own?.candidates[0]) {
       const hint = 'use --region or --account to target another environment';
       note?.(`Stack ${stackName} is in ${toEnvironmentKey(place)}; ${hint}`);
@@ -104,11 +105,19 @@ export function locateTargets(
   });
 }
 
-function describeChoice(stackName: string, { place, namesakes }: StackLocation): string {
+/** @param isOpen - False if the command or its app has stated the Region */
+function describeChoice(
+  stackName: string,
+  { place, namesakes }: StackLocation,
+  isOpen: boolean,
+): string {
   const all = [place, ...namesakes];
   const others = namesakes.map((one) => formatPlace(one, all)).join(' and ');
   const options = namesakes.map((one) => formatPlaceOptions(one, all)).join(' or ');
-  return `This command uses stack ${stackName} in ${formatPlace(place, all)}. For the one in ${others}, add ${options}`;
+  const rest = isOpen
+    ? `. For the one in ${others}, add ${options}`
+    : `, and not the one in ${others}`;
+  return `This command uses stack ${stackName} in ${formatPlace(place, all)}${rest}`;
 }
 
 /** Names the account only if it tells the places apart. */

@@ -55,11 +55,24 @@ export async function loadProjectTarget(
   const target = request.app === undefined ? request.target : '.';
   const isAssembly =
     isFolder(target) && !isCdkProject(target) && existsSync(join(target, 'manifest.json'));
-  const loaded = await loadProject(
-    { ...toCheckRequest(request, directory), ...(isAssembly && { assembly: target }) },
-    files,
-    request.config === undefined,
-  );
+  const load = async (ignoresDefault: boolean): Promise<LoadedProject> =>
+    loadProject(
+      { ...toCheckRequest(request, directory), ...(isAssembly && { assembly: target }) },
+      files,
+      ignoresDefault,
+    );
+  const selected = findTarget(await load(request.config === undefined), request, target);
+  // As in `check`, the default environment need not be one that deploys the template.
+  const isElsewhere = selected.loaded.defaultName && !selected.entries[0] && !selected.app;
+  const found = isElsewhere ? findTarget(await load(true), request, target) : selected;
+  return { ...found, isComplete: folders === undefined };
+}
+
+function findTarget(
+  loaded: LoadedProject,
+  request: ProjectRequest,
+  target: string,
+): Omit<ProjectTarget, 'isComplete'> {
   noteSecrets(listHiddenValues(loaded));
   const { project } = loaded;
   const isTarget = (path: string) => resolve(resolveProjectPath(project, path)) === resolve(target);
@@ -69,5 +82,5 @@ export async function loadProjectTarget(
   const stack =
     entries.length === 1 ? entries[0] : entries.find(({ name }) => name === request.stackName);
   const app = project.apps.find((one) => isTarget(one.directory) && one.entry === undefined);
-  return { loaded, entries, stack, app, isComplete: folders === undefined };
+  return { loaded, entries, stack, app };
 }

@@ -191,7 +191,7 @@ function describeLocation(name: string, { place, stack, namesakes }: StackLocati
     ...(stack && !isPlain ? [`This command uses stack ${name} in ${own}`] : []),
     ...namesakes.map(
       (one) =>
-        `Stack ${name} in ${formatPlace(one, all)} remains. To delete it, run: overcast-cfn delete ${name} ${formatPlaceOptions(one, all)}`,
+        `Stack ${name} in ${formatPlace(one, all)} remains. To delete it, repeat this command with ${formatPlaceOptions(one, all)}`,
     ),
   ];
 }

@@ -144,7 +144,7 @@ export async function deployOnce(
 async function claimStack(context: DeployContext, target: StackTarget): Promise<void> {
   const { tx, request } = context;
   const { stack } = locateStack(tx.worlds, target);
-  const isChosen = request.stackName !== undefined || target.fromAssembly || !request.execute;
+  const isChosen = request.stackName !== undefined || target.fromAssembly;
   if (stack && !isChosen && compareSource(tx, stack, target.template.file) === 'other')
     (await import('./takeover.ts')).refuseTakeover(context, target, stack);
   const update = describeOtherSource(tx, request, target);

@@ -43,13 +43,13 @@ export function queryStacks(workspace: Workspace, options: CommonOptions): Listi
   );
 }
 
-/** Gives the Region of a stack if the state has several, and the same for its account. */
-function describePlace({ worlds }: StateReader, stackId: string): JsonObject {
+/** Gives the Region of an ARN if the state has several, and the same for its account. */
+function describePlace({ worlds }: StateReader, arn: string): JsonObject {
   const places = [
     ...listAllStacks(worlds).filter(({ deletedAtMs }) => deletedAtMs === null),
     ...worlds.flatMap(({ changeSets }) => changeSets),
   ].map(({ place }) => place);
-  const [, , , region = '', accountId = ''] = stackId.split(':');
+  const [, , , region = '', accountId = ''] = arn.split(':');
   return {
     ...(places.some((one) => one.region !== region) && { Region: region }),
     ...(places.some((one) => one.accountId !== accountId) && { Account: accountId }),
@@ -141,7 +141,9 @@ export async function queryServices(
   stack?: string,
 ): Promise<Listing> {
   const reader = await openLive(workspace, options);
-  const all = describeServices(reader);
+  const all = describeServices(reader).map(
+    (item): JsonObject => ({ ...item, ...describePlace(reader, String(item['serviceArn'])) }),
+  );
   if (stack === undefined) return toMaskedListing(all);
   const { resources } = requireStack(reader, stack);
   const physicalIds = new Set(Object.values(resources).map(({ physicalId }) => physicalId));

@@ -71,7 +71,7 @@ export function listCopies({ tx, request }: DeployContext, target: StackTarget):
   return tx.worlds.flatMap((world) =>
     listRootStacks(world).filter(
       (stack) =>
-        stack.stackName !== target.stackName &&
+        (stack.stackName !== target.stackName || !isSamePlace(stack.place, target.place)) &&
         !needsRecreation(stack) &&
         findSource(tx, stack).path === path &&
         (isSelected ||
@@ -93,8 +93,9 @@ export function describeCopies(context: DeployContext, target: StackTarget): rea
     if (own.stackName !== undefined || (request.environment && options.environment)) return [];
     // The same options name another stack now.
     const isRenamed = isSameSelection(options, own) && !options.stackName;
+    const where = region.region ? ` in ${region.region}` : '';
     const words = listOptions(isRenamed ? { stackName, ...region } : options);
-    return `${target.template.file} also has stack ${stackName}, which this command does not change. To update that stack, ${formatStep(request, target, words, Object.values(FLAGS))}`;
+    return `${target.template.file} also has stack ${stackName}${where}, which this command does not change. To update that stack, ${formatStep(request, target, words, Object.values(FLAGS))}`;
   });
 }
 

@@ -60,6 +60,8 @@ export const COLUMNS = {
   ],
   services: [
     textColumn('serviceName'),
+    textColumn('Region'),
+    textColumn('Account'),
     allowOmission(statusColumn('status')),
     countColumn('desiredCount'),
     countColumn('runningCount'),

@@ -25,6 +25,7 @@ test('another template with the same file name is refused, also from its own dir
   run('deploy template.yml --state-dir ../.overcast-cfn', 'orders');
   const { code, stderr } = run('deploy template.yml --state-dir ../.overcast-cfn', 'billing');
   assert.equal(code, 2);
+  assert.equal(run('deploy billing/template.yml --no-execute').code, 2);
   assert.match(
     stderr,
     /remove 2 of its 2 resources[\s\S]*--stack-name billing\n.*--stack-name template\n/,
@@ -165,4 +166,32 @@ test('a default environment that the project lacks gets a note, and changes noth
   assert.equal(code, 0);
   assert.match(stdout, /shop-prod/);
   assert.match(stderr, /no environment "dve". It has prod, dev/);
+});
+
+test('a check of several environments keeps the one that the entries omit', (t) => {
+  const sound = { prod: 512, dev: 512 };
+  const directory = writeProjectFolder(t, {
+    'shop.yml': SERVICE,
+    'deploy.sh': toScript(sound),
+    'overcast-cfn.yml': 'defaultEnvironment: dev\nenvironments: { dev: {} }',
+  });
+  commitProject(directory);
+  assert.equal(overcast(['check', '--base', 'HEAD', '--strict'], directory).code, 0);
+  for (const stage of ['dev', 'prod']) {
+    writeFileSync(join(directory, 'deploy.sh'), toScript({ ...sound, [stage]: 300 }));
+    for (const options of [['--base', 'HEAD', '--only-new'], ['--all-environments']])
+      assert.equal(overcast(['check', ...options], directory).code, 1, `${stage} ${options}`);
+  }
+});
+
+test('--config finds a template that only another environment deploys', (t) => {
+  const directory = writeProjectFolder(t, {
+    'shop.yml': SERVICE,
+    'jobs.yml': SERVICE,
+    'deploy.sh':
+      toScript({ prod: 512, dev: 512 }) + toScript({ prod: 512 }).replaceAll('shop', 'jobs'),
+    'overcast-cfn.yml': 'defaultEnvironment: dev',
+  });
+  const argv = 'deploy jobs.yml --runtime simulation --config overcast-cfn.yml'.split(' ');
+  assert.equal(overcastJson(argv, directory).result.stacks[0].stackName, 'jobs-prod');
 });

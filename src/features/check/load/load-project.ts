@@ -97,6 +97,16 @@ async function loadSelected(files: ProjectFiles, request: CheckRequest): Promise
   if (name === undefined) return load(undefined);
   const named = await load(name, name);
   const { environment, deployments } = named.project;
+  // The entries can omit the environment that the files prefer. A check of several still has it.
+  if (request.base !== undefined || request.allEnvironments) {
+    const plain = await discoverFiles(files, request);
+    const preferred = plain.project.environment;
+    if (preferred && !deployments.some((one) => namesEnvironment(preferred, one.environment))) {
+      const loaded = configureProject(plain, request);
+      if (JSON.stringify(loaded.project.stacks) !== JSON.stringify(named.project.stacks))
+        return { ...loaded, project: { ...loaded.project, environment: undefined } };
+    }
+  }
   if (deployments.length === 0 || (environment && namesEnvironment(environment, name)))
     return { ...named, defaultName: name };
   request.note?.(
