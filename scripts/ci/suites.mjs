@@ -110,6 +110,7 @@ export const SUITES = {
     nodeTests: [
       ...under('test/integration/check/', 'judged-starts', 'watched-starts', 'faulty-stack-starts'),
       ...under('test/integration/prediction/', 'containers', 'watched-failures'),
+      'test/integration/finding-samples/missing-images',
       'test/integration/stacks/project-containers',
       'test/integration/stacks/arm-daemon',
       'test/integration/check/dockerfile-steps',

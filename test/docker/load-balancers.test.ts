@@ -264,6 +264,17 @@ describe('load balancers', { concurrency: true }, () => {
     assert.deepEqual(await cli.containers(), []);
   });
 
+  test('a paused load balancer is replaced', async (t) => {
+    const cli = createDockerCli(t);
+    writeTemplate(cli, { VERSION: '1' });
+    const { http } = await deploy(cli);
+    const filter = `--filter=publish=${new URL(http).port}`;
+    const { stdout: id } = await promisify(execFile)(DOCKER_CLI, ['ps', '--quiet', filter]);
+    await promisify(execFile)(DOCKER_CLI, ['pause', id.trim()]);
+    assert.equal((await deploy(cli)).stack.verdict, 'stable');
+    assert.equal((await send(http, { signal: AbortSignal.timeout(5_000) })).status, 200);
+  });
+
   test('a slow starter passes, and a missing proxy image does not change the verdict', async (t) => {
     const cli = createDockerCli(t);
     writeTemplate(cli, { MISSING_MS: '20000' });

@@ -9,6 +9,7 @@ import { createTempDir } from '../support/command.ts';
 import { listSeeds, SEEDS } from '../support/seeds.ts';
 import {
   assertAnswer,
+  generateFaultyHistory,
   generateHistory,
   PROGRAMS,
   type Program,
@@ -39,7 +40,7 @@ function openProject(t: TestContext, service: Service) {
   let program: Program = 'sound';
   let isKilled = false;
 
-  async function prepare({ before, change, program: next }: Step) {
+  async function prepare({ before, change, program: next, fault }: Step) {
     const [first] = listLive();
     if (before.startsWith('kill') && first)
       Object.assign(first, { exitAtMs: clock.nowMs, exitCode: 1 });
@@ -53,10 +54,10 @@ function openProject(t: TestContext, service: Service) {
     if (revision === 1 || change === 'edit' || change === 'update')
       [program, image] = [next, `public.ecr.aws/shop/${next}:${revision}`];
     if (revision === 1 || change === 'update') named = image;
-    writeFileSync(target, toTemplate(service, named, output));
+    writeFileSync(target, toTemplate(service, named, output, fault));
   }
 
-  return async (step: Partial<Step>, options = {}) => {
+  const deploy = async (step: Partial<Step>, options = {}) => {
     const { watch = 'default', signal } = step;
     await prepare({ before: 'nothing', change: 'nothing', program, watch, ...step });
     const startMs = clock.nowMs;
@@ -94,18 +95,25 @@ function openProject(t: TestContext, service: Service) {
       seconds: (clock.nowMs - startMs) / 1_000,
     };
   };
+  const wait = (seconds: number): void => {
+    clock.nowMs += seconds * 1_000;
+  };
+  return Object.assign(deploy, { wait });
 }
 
-describe('a deployment in containers passes if its version works, and only then', () => {
-  for (const seed of listSeeds(Math.ceil(SEEDS / 25)))
-    test(`SEED=${seed}`, async (t) => {
-      const { service, steps } = generateHistory(seed);
-      const deploy = openProject(t, service);
-      for (const [index, step] of steps.entries()) {
-        assertAnswer(service, steps.slice(0, index + 1), await deploy(step));
-      }
-    });
-});
+for (const [law, generate] of [
+  ['a deployment in containers passes if its version works, and only then', generateHistory],
+  ['a fault that only AWS has fails each deployment until its repair', generateFaultyHistory],
+] as const)
+  describe(law, () => {
+    for (const seed of listSeeds(Math.ceil(SEEDS / 25)))
+      test(`SEED=${seed}`, async (t) => {
+        const { service, steps } = generate(seed);
+        const deploy = openProject(t, service);
+        for (const [index, step] of steps.entries())
+          assertAnswer(service, steps.slice(0, index + 1), await deploy(step));
+      });
+  });
 
 const ONE_TASK = { hasSidecar: false, count: 1 };
 const QUICK_SECONDS = 10;
@@ -167,5 +175,43 @@ test('the failure of an edit is explained without the crash of the previous vers
         .filter((one) => one !== 'IMAGE-NOT-DEPLOYED'),
       ['CHECK-FAILS'],
     );
+  }
+});
+
+for (const before of ['wait', 'stop'] as const)
+  test(`the replacement of a task that crashed late is watched past that age (${before})`, async (t) => {
+    const deploy = openProject(t, { ...ONE_TASK, check: 'container' });
+    assert.equal((await deploy({ program: 'latest' })).code, 0);
+    // The task crashes between the commands.
+    deploy.wait(60);
+    for (const step of [{ before }, {}]) {
+      const { code, result } = await deploy(step);
+      assert.deepEqual([code, result?.stacks[0]?.services[0]?.judgment], [6, 'failing']);
+    }
+    const { code, seconds, result } = await deploy({ change: 'edit', program: 'sound' });
+    assert.deepEqual([code, seconds < 45], [0, true]);
+    assert.ok(result?.diagnosis.every((one) => one.code !== 'CONTAINER-EXITED'));
+  });
+
+test('a crash between commands is named once, and one beyond the longest watch until a task outlives it', async (t) => {
+  for (const [ageSeconds, named] of [
+    [100, [true, false, false]],
+    [400, [true, true, false]],
+  ] as const) {
+    const deploy = openProject(t, { ...ONE_TASK, check: 'container' });
+    deploy.wait(ageSeconds - (await deploy({})).seconds);
+    const answers = [
+      await deploy({ before: 'kill' }),
+      await deploy({}),
+      await deploy({ before: 'wait' }),
+    ];
+    assert.deepEqual(
+      answers.map(({ code, result }) => [
+        code,
+        result?.diagnosis.some((one) => one.code === 'CONTAINER-EXITED'),
+      ]),
+      named.map((one) => [0, one]),
+    );
+    assert.equal(answers[0].seconds > 100, ageSeconds === 100);
   }
 });

@@ -15,6 +15,8 @@ export const PROGRAMS = {
   early: { works: false, run: (): Run => ({ exitsAfter: 0.5 }) },
   late: { works: false, run: (): Run => ({ exitsAfter: 8 }) },
   later: { works: false, run: (): Run => ({ exitsAfter: 25 }) },
+  /** It passes its first watch, so the generated histories leave it out. */
+  latest: { works: false, run: (): Run => ({ exitsAfter: 45 }) },
   clean: { works: false, run: (): Run => ({ exitsAfter: 14, exitCode: 0 }) },
   lacking: { works: false, run: (): Run => ({ exitsAfter: 14, isExcused: true }) },
   /** These two work if nothing checks them. */
@@ -34,7 +36,13 @@ export interface Service {
   readonly count: number;
 }
 
+/** The containers of such a template work, and AWS cannot start its tasks. */
+export const FAULTS = { route: 'TASK-CANNOT-REACH', permission: 'TASK-NOT-ALLOWED' } as const;
+
+export type Fault = keyof typeof FAULTS;
+
 export interface Step {
+  readonly fault?: Fault | undefined;
   /** What happens before the deployment. */
   readonly before: 'nothing' | 'wait' | 'stop' | 'kill' | 'break' | 'kill, stop';
   /** An edit changes the image under its name. An update changes the task definition. */
@@ -54,7 +62,9 @@ export function generateHistory(seed: number): { service: Service; steps: readon
     count: isEcs ? one([1, 1, 1, 2, 2, 3, 0]) : 1,
   };
   // A deployment of App Runner takes longer than a worker runs.
-  const programs = Object.keys(PROGRAMS).filter((name) => isEcs || name !== 'worker');
+  const programs = Object.keys(PROGRAMS).filter(
+    (name) => name !== 'latest' && (isEcs || name !== 'worker'),
+  );
   const steps = Array.from({ length: one([3, 4, 5]) }, (): Step => {
     const name = one([undefined, undefined, undefined, undefined, 'SIGINT', 'SIGKILL'] as const);
     return {
@@ -66,6 +76,19 @@ export function generateHistory(seed: number): { service: Service; steps: readon
     };
   });
   return { service, steps };
+}
+
+/** Gives some templates of a history a fault, which stays for some steps. */
+export function generateFaultyHistory(seed: number): ReturnType<typeof generateHistory> {
+  const { one } = createChooser(seed);
+  const { service, steps } = generateHistory(4 * seed + (seed % 3));
+  let fault: Fault | undefined;
+  const faulty = [...steps, ...steps].map((step): Step => {
+    // A command without a prediction cannot know a new fault.
+    if (step.watch !== 'skipped') fault = one([fault, fault, undefined, 'route', 'permission']);
+    return { ...step, program: one(['sound', 'sound', 'slow', step.program]), fault };
+  });
+  return { service: { ...service, count: service.count || 1 }, steps: faulty };
 }
 
 function works(program: Program, { check }: Service): boolean {
@@ -89,8 +112,15 @@ export function assertAnswer(service: Service, steps: readonly Step[], answer: A
   const { diagnosis = [] } = result ?? {};
   const story = JSON.stringify([service, ...steps, code, diagnosis.map(({ title }) => title)]);
   const isSound = service.count === 0 || works(program, service);
+  const { fault, watch } = steps.at(-1) ?? {};
+  if (fault && watch !== 'skipped' && code !== undefined && code !== 130) {
+    const isNamed = diagnosis.some((one) => one.code === FAULTS[fault] && one.severity === 'error');
+    assert.ok(isNamed && code !== 0, `It has lost the fault: ${story}`);
+    if (isSound && !isSignaled) assert.deepEqual([code, readyCount], [3, service.count], story);
+    return;
+  }
   if (code === 0) {
-    const isWaived = isSignaled || steps.at(-1)?.watch === 'skipped';
+    const isWaived = isSignaled || watch === 'skipped';
     assert.ok(readyCount >= service.count, `It passes without its tasks: ${story}`);
     assert.ok(isSound || isWaived, `It passes although it fails: ${story}`);
     assert.ok(
@@ -101,10 +131,33 @@ export function assertAnswer(service: Service, steps: readonly Step[], answer: A
   if (program === 'lacking' && code && !isSignaled) assert.equal(code, 5, story);
 }
 
+const TRUST = {
+  Effect: 'Allow',
+  Principal: { Service: 'ecs-tasks.amazonaws.com' },
+  Action: 'sts:AssumeRole',
+};
+const CAUSES = {
+  route: {
+    Vpc: { Type: 'AWS::EC2::VPC', Properties: { CidrBlock: '10.0.0.0/16' } },
+    Subnet: {
+      Type: 'AWS::EC2::Subnet',
+      Properties: { VpcId: { Ref: 'Vpc' }, CidrBlock: '10.0.0.0/24' },
+    },
+  },
+  permission: {
+    Key: { Type: 'AWS::SecretsManager::Secret', Properties: { GenerateSecretString: {} } },
+    Role: {
+      Type: 'AWS::IAM::Role',
+      Properties: { AssumeRolePolicyDocument: { Statement: [TRUST] } },
+    },
+  },
+};
+
 export function toTemplate(
   { check, hasSidecar, count }: Service,
   image: string,
   output: string,
+  fault?: Fault,
 ): string {
   const Outputs = { Name: { Value: output } };
   if (check === 'app-runner') {
@@ -126,6 +179,7 @@ export function toTemplate(
     Name: 'app',
     Image: image,
     PortMappings: [{ ContainerPort: 80 }],
+    ...(fault === 'permission' && { Secrets: [{ Name: 'KEY', ValueFrom: { Ref: 'Key' } }] }),
     ...(check === 'container' && { HealthCheck: { Command: ['CMD', 'check'], Interval: 5 } }),
   };
   const sidecars = hasSidecar ? [{ Name: 'agent', Image: 'agent:1', Essential: false }] : [];
@@ -157,6 +211,7 @@ export function toTemplate(
   const isBalanced = check === 'target';
   const Resources = {
     ...(isBalanced && balancing),
+    ...(fault && CAUSES[fault]),
     Task: {
       Type: 'AWS::ECS::TaskDefinition',
       Properties: {
@@ -164,6 +219,7 @@ export function toTemplate(
         Memory: '512',
         NetworkMode: 'awsvpc',
         RequiresCompatibilities: ['FARGATE'],
+        ...(fault === 'permission' && { ExecutionRoleArn: { 'Fn::GetAtt': ['Role', 'Arn'] } }),
         ContainerDefinitions: [app, ...sidecars],
       },
     },
@@ -174,7 +230,9 @@ export function toTemplate(
         TaskDefinition: { Ref: 'Task' },
         LaunchType: 'FARGATE',
         DesiredCount: count,
-        NetworkConfiguration: { AwsvpcConfiguration: { Subnets: ['subnet-0aa1'] } },
+        NetworkConfiguration: {
+          AwsvpcConfiguration: { Subnets: [fault === 'route' ? { Ref: 'Subnet' } : 'subnet-0aa1'] },
+        },
         ...(isBalanced && {
           LoadBalancers: [
             { ContainerName: 'app', ContainerPort: 80, TargetGroupArn: { Ref: 'Targets' } },

@@ -46,8 +46,14 @@ const ROUNDS_MAX = 20_000;
 const NEVER = Number.POSITIVE_INFINITY;
 const FAILURE = { summary: 'the check fails', isDefinite: false };
 
-/** @param plan - Gets the number of containers that the image has had before */
-export function createVirtualEngine(plan: (image: string, position: number) => Run) {
+/**
+ * @param plan - Gets the number of containers that the image has had before
+ * @param server - Says which images are available, and builds others
+ */
+export function createVirtualEngine(
+  plan: (image: string, position: number) => Run,
+  server?: Partial<Backend['server']>,
+) {
   const containers: Container[] = [];
   const clock = { nowMs: Date.UTC(2030, 0, 1) };
   /** What happens while the current command runs. */
@@ -61,6 +67,7 @@ export function createVirtualEngine(plan: (image: string, position: number) => R
     const connect = (env: Parameters<typeof emit>[0], { spec }: ContainerTask) => ({
       send: (event: object) => emit(env, { task: spec.task, ...event } as never),
       isChecked: spec.containers.some(({ healthCheck }) => healthCheck),
+      app: spec.containers[0]?.name ?? '',
     });
     const toExit = (one: Container) => ({
       exitCode: one.exitCode,
@@ -72,14 +79,14 @@ export function createVirtualEngine(plan: (image: string, position: number) => R
       }),
     });
     const follow = (env: Parameters<typeof emit>[0], task: ContainerTask, one: Container) => {
-      const { send, isChecked } = connect(env, task);
+      const { send, isChecked, app } = connect(env, task);
       const whileUp = (atMs: number, event: () => object) =>
         atMs < one.exitAtMs && at(atMs, () => one.isRemoved || send(event()));
-      const ended = { type: 'container-ended', container: 'app', ...toExit(one) };
+      const ended = { type: 'container-ended', container: app, ...toExit(one) };
       if (one.exitAtMs <= clock.nowMs) return send({ ...ended, wasMissed: true });
       at(one.exitAtMs, () => one.isRemoved || send(ended));
       // The runtime repeats a check that has passed every second.
-      const check = () => (isChecked ? 'app' : one.group);
+      const check = () => (isChecked ? app : one.group);
       if (one.brokenAtMs > clock.nowMs)
         whileUp(one.brokenAtMs + 1_000, () =>
           check()
@@ -89,20 +96,20 @@ export function createVirtualEngine(plan: (image: string, position: number) => R
       if (!isChecked) return;
       const health = (status: string) => ({
         type: 'container-health',
-        container: 'app',
+        container: app,
         status,
         output: '',
       });
       const passesAtMs = Math.max(one.healthyAtMs, clock.nowMs);
-      if (passesAtMs < one.brokenAtMs && task.containers['app']?.healthStatus !== 'HEALTHY') {
-        whileUp(passesAtMs, () => ({ type: 'probed', check: 'app', failure: undefined }));
+      if (passesAtMs < one.brokenAtMs && task.containers[app]?.healthStatus !== 'HEALTHY') {
+        whileUp(passesAtMs, () => ({ type: 'probed', check: app, failure: undefined }));
         whileUp(passesAtMs, () => health('HEALTHY'));
       }
       const failsAtMs = one.healthyAtMs === NEVER ? one.startedAtMs : one.brokenAtMs;
       whileUp(failsAtMs + UNHEALTHY_MS, () => health('UNHEALTHY'));
     };
     const perform: ContainerDriver['perform'] = (env, effect, task) => {
-      const { send } = connect(env, task);
+      const { send, app } = connect(env, task);
       const one = find(task);
       const { nowMs } = clock;
       if (effect.type === 'prepare') {
@@ -129,8 +136,8 @@ export function createVirtualEngine(plan: (image: string, position: number) => R
           follow(env, task, start(task, selectImage(task, definition).name));
       } else if (effect.type === 'end') {
         const hadExited =
-          one && one.exitAtMs <= nowMs && task.containers['app']?.status === 'running';
-        const stopped = hadExited ? { app: { ...toExit(one), hadExited } } : {};
+          one && one.exitAtMs <= nowMs && task.containers[app]?.status === 'running';
+        const stopped = hadExited ? { [app]: { ...toExit(one), hadExited } } : {};
         if (one) one.isRemoved = true;
         at(nowMs + (task.spec.containers.length > 1 ? SIDECAR_STOP_MS : 100), () =>
           send({ type: 'task-gone', stopped }),
@@ -148,9 +155,9 @@ export function createVirtualEngine(plan: (image: string, position: number) => R
         }
       },
       async probe(env: Parameters<typeof emit>[0], task: ContainerTask) {
-        const [one, { send, isChecked }] = [find(task), connect(env, task)];
+        const [one, { send, isChecked, app }] = [find(task), connect(env, task)];
         if (one && isChecked && one.exitAtMs > clock.nowMs)
-          send({ type: 'probed', check: 'app', failure: passes(one) ? undefined : FAILURE });
+          send({ type: 'probed', check: app, failure: passes(one) ? undefined : FAILURE });
       },
       removeUnknown: done,
       fail: (error: unknown) =>
@@ -194,7 +201,7 @@ export function createVirtualEngine(plan: (image: string, position: number) => R
   }
 
   const workspace = createWorkspace({
-    backends: [simulationBackend, { ...createContainerTraits('docker'), open }],
+    backends: [simulationBackend, { ...createContainerTraits('docker'), open, server }],
     clock: {
       now: () => clock.nowMs as EpochMs,
       simulated: virtualClock,

@@ -22,6 +22,7 @@ export {
   listConnectRoutes,
   listDiscoveryHosts,
   listDiscoveryNames,
+  listOwnResources,
   listRecordSets,
   listReferencedNames,
   listTaskNames,

@@ -313,6 +313,10 @@ export interface ServiceState {
   trial?: TrialPhase;
   /** Set while its stack is stopped on this machine. It then starts no task. */
   isStopped?: boolean;
+  /** Set in containers while a service that precedes it in the template starts. It then starts no task. */
+  awaitsService?: boolean;
+  /** In containers, a service that it calls was starting until then. Earlier tasks prove no hang. */
+  excusedUntilMs?: EpochMs;
   /** Set for a service that CreateExpressGatewayService created. */
   express?: ExpressState;
   /** The ARNs of the gateways through which the service has routes. */

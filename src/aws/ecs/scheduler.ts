@@ -112,7 +112,7 @@ function visitService(context: SchedulerContext, service: ServiceState): void {
     removeDrainedDeployments(context, service);
     return drainService(context, service);
   }
-  if (service.trial === 'held' || service.isStopped) return;
+  if (service.trial === 'held' || service.isStopped || service.awaitsService) return;
   if (service.controller !== 'ECS') return visitTaskSets(context, service);
   tripDueBreaker(context, service);
   failOnAlarm(context, service);

@@ -133,6 +133,8 @@ export function isErrorFinding({ severity }: Pick<Finding, 'severity'>): boolean
 
 /** The data behind a finding, for advice that is not a template change. */
 export interface FindingFacts {
+  /** No task has failed during the command. The finding is about those that follow. */
+  readonly isAboutNextTask?: true;
   /** The port on which the container listens. */
   readonly openPort?: number;
   /** The catalog lacks the message of the failure, so the hint is general. */

@@ -177,8 +177,12 @@ const UNBUILT = {
 } as const;
 
 /** Reports a stack that was left as it is, because a task would lack its image. */
-export function reportMissingImage(stackName: string, findings: readonly Finding[]): StackReport {
-  const failure = { ...UNBUILT, reason: 'An image is not available' };
+export function reportMissingImage(
+  stackName: string,
+  findings: readonly Finding[],
+  reason = 'An image is not available',
+): StackReport {
+  const failure = { ...UNBUILT, reason };
   return { result: buildInterruptedCheck(stackName, failure), findings, assumptions: [] };
 }
 

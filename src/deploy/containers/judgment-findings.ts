@@ -5,8 +5,10 @@ import type { Finding } from '../../base/findings/index.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { getCurrentServices } from '../outcomes/diagnosis-context.ts';
 import { diagnoseLocalProblems, diagnoseStableServices } from '../outcomes/findings.ts';
-import { describeFailure, toServiceWarning } from '../outcomes/task-failures.ts';
+import { describeExit, describeFailure, toServiceWarning } from '../outcomes/task-failures.ts';
 import type { JudgedService } from './service-watch.ts';
+import { formatSeconds } from './start-signs.ts';
+import { hasOutlived } from './watch-results.ts';
 
 /**
  * Returns warnings, which an error of the prediction replaces. The prediction alone is not enough,
@@ -20,7 +22,7 @@ export function explainJudgment(current: World, judged: JudgedService): readonly
   if (judgment === 'open' && isExcused)
     return diagnoseLocalProblems(world, stack).filter((one) => one.logicalId === logicalId);
   const warnings = describeFailures(world, judged);
-  if (judgment === 'working') return warnings;
+  if (judgment === 'working') return warnings[0] ? warnings : describeEarlierCrash(world, judged);
   if (judgment === 'open') return [...warnings, describeUnready('START-NOT-CHECKED', judged)];
   const endangered = [{ stackName: stack.stackName, logicalId }];
   const unready =
@@ -50,6 +52,21 @@ function describeFailures(
   // A target that fails before AWS has counted it as healthy is an error of the prediction, or none.
   const isSilent = judgment === 'working' && views.length > 0 && latest.kind === 'check';
   return found.length > 0 || isSilent ? found : [describeFailure(service, latest)];
+}
+
+/** A crash is named once, and then for as long as no task has run longer. */
+function describeEarlierCrash(
+  { nowMs }: World,
+  { service, version, earlierCrash: crash }: JudgedService,
+): readonly Finding[] {
+  if (crash === undefined) return [];
+  const isOutlived = hasOutlived(version, crash, nowMs);
+  if (isOutlived && !crash.isMissed) return [];
+  const when = `after ${formatSeconds(crash.ranMs)}, before this command`;
+  const hint = isOutlived
+    ? "Its replacement has run for longer. Check the container's last log lines."
+    : "Its replacement has not run that long yet, and can crash too. Check the container's last log lines.";
+  return [{ ...describeExit(service, crash, when), hint }];
 }
 
 function describeUnready(

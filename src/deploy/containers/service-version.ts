@@ -63,7 +63,7 @@ export interface ServiceVersion {
   readonly ready: readonly ReadyTask[];
 }
 
-/** The scheduler counts it as healthy, its essential containers run, and its latest probes have passed. */
+/** The scheduler counts it as healthy, its essential containers and targets run, and its latest probes have passed. */
 export interface ReadyTask {
   readonly task: ContainerTask;
   /** When it started, or a restart policy last restarted it. */
@@ -191,15 +191,21 @@ function readInstances(
 function readReadyTask(
   { docker, nowMs }: World,
   { stack }: StackService,
-  { id, startedAtMs, lostMs = 0 }: Pick<TaskState, 'id' | 'startedAtMs' | 'lostMs'>,
+  {
+    id,
+    startedAtMs,
+    lostMs = 0,
+    health,
+  }: Pick<TaskState, 'id' | 'startedAtMs' | 'lostMs'> & Partial<Pick<TaskState, 'health'>>,
   onAws: AwsWait | undefined,
 ): ReadyTask | [] {
   const signs = readStartSigns(docker[toEnvironmentKey(stack.place)]?.tasks[id], nowMs);
   if (signs?.task.phase !== 'up' || signs.hasRelapsed) return [];
   const { task, settledAtMs } = signs;
-  const isUp = task.spec.containers.every(
-    ({ name, essential }) => !essential || task.containers[name]?.status === 'running',
-  );
+  const targets = Object.values(health?.targets ?? {}).map(({ container }) => container);
+  const isUp = task.spec.containers
+    .filter(({ name, essential }) => essential || targets.includes(name))
+    .every(({ name }) => task.containers[name]?.status === 'running');
   const sinceMs = Math.max(startedAtMs ?? nowMs, task.attemptAtMs ?? 0) as EpochMs;
   return isUp ? { task, startedAtMs: sinceMs, settledAtMs, lostMs, onAws } : [];
 }

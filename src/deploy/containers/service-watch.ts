@@ -4,9 +4,11 @@ import { createEcs } from '../../aws/ecs/index.ts';
 import { SECOND_MS, toEnvironmentKey } from '../../base/common/index.ts';
 import { type EventRecord, listEventsOfType } from '../../base/events/index.ts';
 import { getWaitLimitMs } from '../../cloudformation/resources/providers.ts';
-import type { TaskFailure } from '../../runtime/containers/index.ts';
+import type { Crash, TaskFailure } from '../../runtime/containers/index.ts';
+import { isOfVersion } from '../../runtime/containers/task-plan.ts';
 import { createEcsContext } from '../../runtime/world/index.ts';
 import type { StackService } from '../outcomes/stack-services.ts';
+import { findActiveService } from '../outcomes/stack-services.ts';
 import {
   countWorkingTasks,
   judgeService,
@@ -20,7 +22,14 @@ import {
   type StartedDeployment,
 } from './service-version.ts';
 import type { StackWaiter } from './stack-waiter.ts';
-import { getProvenMs, getTaskWait, NO_WATCH, type TaskWait, type WatchAges } from './task-ages.ts';
+import {
+  getProvenMs,
+  getTaskWait,
+  NO_WATCH,
+  outlastCrash,
+  type TaskWait,
+  type WatchAges,
+} from './task-ages.ts';
 
 /** How the routes differ. */
 export interface WatchRules {
@@ -43,6 +52,8 @@ export interface JudgedService {
   /** Whether the desired tasks are ready, however young they are. */
   readonly isReady: boolean;
   readonly workingCount: number;
+  /** Set if the working tasks have the version from before a failed edit. */
+  readonly hasReturned?: true;
   /** The longest wait that a ready task has left. */
   readonly wait: TaskWait | undefined;
   /** Those of the version. If it works, only the exits of an edit, and those after it was first ready. */
@@ -50,6 +61,8 @@ export interface JudgedService {
   readonly end: ServiceEvidence['end'];
   /** Whether a local problem can explain a failure. */
   readonly isExcused: boolean;
+  /** The crash of the version that an earlier command has left, or that happened since. */
+  readonly earlierCrash: Crash | undefined;
   /** Has the events of the failures. */
   readonly record: EventRecord;
 }
@@ -100,15 +113,19 @@ export function createServiceWatch(
     );
     return ROUNDS_MAX - Number(started !== undefined && isSlow);
   };
+  const findCrash = (): Crash | undefined => world.docker[key]?.crashes?.[arn];
+  const savedCrash = findCrash();
+  let earlierCrash: Crash | undefined;
   const listWaits = (version: ServiceVersion): readonly TaskWait[] => {
     const { proof } = world.docker[key]?.watchResults?.[arn] ?? {};
     return version.ready.map((task) => {
-      const wait = getTaskWait(
+      const usual = getTaskWait(
         task,
         watch.isCanceled ? NO_WATCH : ages,
         world.nowMs,
         watchedLimitMs,
       );
+      const wait = outlastCrash(usual, task, findCrash());
       const isProven = (getProvenMs(proof, version, task) ?? -1) >= wait.ageMs;
       return isProven ? { ...wait, untilMs: task.startedAtMs } : wait;
     });
@@ -128,12 +145,16 @@ export function createServiceWatch(
         ({ task: { spec }, atMs }) =>
           spec.owner === arn && spec.labels['deployment'] === deployment && atMs >= sinceMs,
       );
+      const crash = findCrash();
+      if (crash && (crash.isMissed || crash === savedCrash)) earlierCrash ??= { ...crash };
       const hasProblem = listEventsOfType(record, 'only-here').some((one) => one.service === arn);
       const isExcused = (one: TaskFailure): boolean =>
         hasProblem && (one.kind !== 'exit' || one.exit.onlyHere !== undefined);
+      const { excusedUntilMs = -1 } = findActiveService(world, service) ?? {};
+      const isCounted = ({ attemptAtMs }: TaskFailure): boolean => attemptAtMs > excusedUntilMs;
       const waits = listWaits(version);
       const tasks: readonly TaskEvidence[] = [
-        ...failures.map(
+        ...failures.filter(isCounted).map(
           (one): TaskEvidence => ({
             state: one.isOnPurpose && !isTrial ? 'finished' : 'failed',
             createdAtMs: one.attemptAtMs,
@@ -172,6 +193,11 @@ export function createServiceWatch(
         ),
         end,
         isExcused: failures.some(isExcused),
+        earlierCrash: version.ready.some(
+          ({ task }) => earlierCrash && isOfVersion(task, earlierCrash),
+        )
+          ? earlierCrash
+          : undefined,
         record,
       };
     },

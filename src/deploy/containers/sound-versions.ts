@@ -52,6 +52,7 @@ export function releaseSoundVersions(world: World, root: Stack): void {
     soundVersions = {},
     lastTasks = {},
     watchResults = {},
+    crashes = {},
   } = world.docker[toEnvironmentKey(root.place)] ?? {};
   for (const arn of Object.keys(lastTasks))
     if (!isStackStopped(world, findServiceStack(world, arn as ServiceArn))) delete lastTasks[arn];
@@ -59,7 +60,7 @@ export function releaseSoundVersions(world: World, root: Stack): void {
   for (const service of listStackServices(world, root))
     if (findLatestDeployment(world, service).isComplete && !outdated.includes(service.arn))
       delete soundVersions[service.arn];
-  for (const records of [soundVersions, watchResults])
+  for (const records of [soundVersions, watchResults, crashes])
     for (const arn of Object.keys(records))
       if (!findServiceStack(world, arn as ServiceArn)) delete records[arn];
 }

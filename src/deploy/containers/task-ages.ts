@@ -1,9 +1,9 @@
 // Says for how long a ready task must run, and remembers the versions whose tasks have.
 
 import { getRestedAgeMs, getWatchedAgeMs, MAX_CPU_WAIT_MS } from '../../aws/task-runtime/index.ts';
-import { addMs, computeDigest, type EpochMs, SECOND_MS } from '../../base/common/index.ts';
-import type { ContainerTask, VersionProof } from '../../runtime/containers/index.ts';
-import { isSameImage, planTask } from '../../runtime/containers/task-plan.ts';
+import { addMs, type EpochMs, MINUTE_MS, SECOND_MS } from '../../base/common/index.ts';
+import type { Crash, VersionProof } from '../../runtime/containers/index.ts';
+import { isOfVersion } from '../../runtime/containers/task-plan.ts';
 import { DEFAULTS, type DeployRequest, START_WATCH_MS } from '../requests/index.ts';
 import type { ReadyTask, ServiceVersion } from './service-version.ts';
 import { formatSeconds } from './start-signs.ts';
@@ -77,6 +77,26 @@ export function getTaskWait(
   return { ...(aws.untilMs > own.untilMs ? aws : own), ageMs: Math.max(aws.ageMs, own.ageMs) };
 }
 
+/** A later crash only gets a warning. */
+const CRASH_WATCH_MAX_MS = 5 * MINUTE_MS;
+/** The next task rarely crashes at exactly the same age. */
+const CRASH_MARGIN = { share: 0.1, minMs: 3 * SECOND_MS };
+
+/** Returns the age at which a task has outlived a crash of its version. */
+export function getOutlivedAgeMs({ ranMs }: Crash): number {
+  return ranMs + Math.max(CRASH_MARGIN.minMs, CRASH_MARGIN.share * ranMs);
+}
+
+/** Extends a wait past the age at which the version has last crashed. */
+export function outlastCrash(wait: TaskWait, ready: ReadyTask, crash: Crash | undefined): TaskWait {
+  if (crash === undefined || wait.ageMs === 0 || crash.ranMs > CRASH_WATCH_MAX_MS) return wait;
+  if (!isOfVersion(ready.task, crash)) return wait;
+  const ageMs = getOutlivedAgeMs(crash);
+  const untilMs = addMs(ready.startedAtMs, Math.ceil(ageMs + ready.lostMs));
+  const why = `a task of this version has crashed after ${formatSeconds(crash.ranMs)}`;
+  return untilMs > wait.untilMs ? { untilMs, ageMs: Math.max(ageMs, wait.ageMs), why } : wait;
+}
+
 /** A task stays busy until a reading shows otherwise, because a slow daemon delays the readings. */
 function getBusyMs({ task, startedAtMs }: ReadyTask, nowMs: EpochMs): number {
   const { busyMs = 0, isBusy } = task.cpuWait ?? {};
@@ -90,17 +110,7 @@ export function getProvenMs(
   { task }: ReadyTask,
 ): number | undefined {
   if (proof?.deployment !== deployment || proof.taskCount < desiredCount) return undefined;
-  const { images, digest } = identifyVersion(task);
-  const isSame =
-    digest === proof.digest &&
-    Object.entries(images).every(([name, image]) => isSameImage(image, proof.images[name]));
-  return isSame ? proof.watchedMs : undefined;
-}
-
-export function identifyVersion(task: ContainerTask): Pick<VersionProof, 'images' | 'digest'> {
-  const { images, secrets = '', ...plan } = planTask(task);
-  const parts = [plan, secrets, task.stackSecretsDigest ?? ''];
-  return { images, digest: computeDigest('sha256', JSON.stringify(parts)) };
+  return isOfVersion(task, proof) ? proof.watchedMs : undefined;
 }
 
 /** Returns an assumption if a complete watch has still ended too early to show what AWS would see. */

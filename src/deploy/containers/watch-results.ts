@@ -1,11 +1,13 @@
 // Saves what a watch has shown about a service, and says what it has not shown.
 
-import { toEnvironmentKey } from '../../base/common/index.ts';
+import { type EpochMs, toEnvironmentKey } from '../../base/common/index.ts';
+import type { Crash } from '../../runtime/containers/index.ts';
+import { identifyVersion, isOfVersion } from '../../runtime/containers/task-plan.ts';
 import type { World } from '../../runtime/world/index.ts';
 import type { StackService } from '../outcomes/stack-services.ts';
 import { DEFAULTS } from '../requests/index.ts';
 import type { JudgedService, ServiceWatch } from './service-watch.ts';
-import { describeShortWatch, getProvenMs, getTaskWait, identifyVersion } from './task-ages.ts';
+import { describeShortWatch, getOutlivedAgeMs, getProvenMs, getTaskWait } from './task-ages.ts';
 
 /** Returns undefined if no version of the service has passed or failed its watch. */
 export function hasEverWorked(
@@ -22,7 +24,10 @@ export function saveWatchResult(world: World, watch: ServiceWatch, judged: Judge
   const state = world.docker[toEnvironmentKey(stack.place)];
   if (state === undefined || judgment === 'idle' || end === 'cut-off') return;
   state.watchResults ??= {};
-  const { watchResults: results, soundVersions } = state;
+  const { watchResults: results, soundVersions, crashes = {} } = state;
+  delete crashes[arn]?.isMissed;
+  if (crashes[arn] && judgment === 'working' && hasOutlived(version, crashes[arn], world.nowMs))
+    delete crashes[arn];
   const { stackId } = stack;
   const { deployment, desiredCount: taskCount, ready } = version;
   const [first] = ready;
@@ -43,6 +48,18 @@ export function saveWatchResult(world: World, watch: ServiceWatch, judged: Judge
     const proof = { deployment, ...identifyVersion(first.task), taskCount, watchedMs };
     results[arn] = { stackId, hasWorked: true, proof };
   }
+}
+
+/** Whether a crash says nothing about the tasks that run now. */
+export function hasOutlived(
+  { ready }: JudgedService['version'],
+  crash: Crash,
+  nowMs: EpochMs,
+): boolean {
+  return ready.every(
+    ({ task, startedAtMs }) =>
+      nowMs - startedAtMs >= getOutlivedAgeMs(crash) || !isOfVersion(task, crash),
+  );
 }
 
 function isSkipped({ isCanceled, rules }: ServiceWatch): boolean {

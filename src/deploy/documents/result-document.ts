@@ -126,7 +126,8 @@ export function buildResultDocument(parts: DocumentParts): ResultDocument {
     ...(skippedStacks.length > 0 && { skippedStacks }),
     diagnosis: findings.map(toFindingResult),
     ...(suppressed.length > 0 && {
-      suppressed: suppressed.map(({ code, stackName, logicalId }) => ({
+      suppressed: suppressed.map(({ code, stackName, logicalId, keepsFailing }) => ({
+        ...(keepsFailing && { keepsFailing }),
         code,
         stackName,
         logicalId,

@@ -57,6 +57,7 @@ import { createAppRunnerController, divertInstanceReports } from './apprunner-co
 import { hasFailedLocally } from './local-failure.ts';
 import { createNestedStackRunner } from './nested-stacks.ts';
 import { createOtherStacks } from './other-stacks.ts';
+import { createStartOrder } from './start-order.ts';
 
 export interface ControllerConfig {
   readonly registry: Registry;
@@ -86,6 +87,9 @@ export function createControllers(
       step: () => stepLoadBalancing(balancing),
       nextDueMs: () => getNextWakeMs(balancing.state, world.nowMs),
     })),
+    ...hosts.flatMap(({ key }) =>
+      connection.tasks ? createStartOrder(world, key, connection.tasks) : [],
+    ),
     ...hosts.map((host) => createSchedulerController(world, host.key, host)),
     ...hosts.map((host) => createAppRunnerController(world, host.key, host)),
     createEngineController(world, createEngineContext(world, config)),

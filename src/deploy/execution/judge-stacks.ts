@@ -113,7 +113,10 @@ function addJudgments(outcome: StackOutcome, judged: readonly JudgedService[]): 
   return { ...outcome, judged, result: update(outcome.result), ...(nested && { nested }) };
 }
 
-function readState(world: World, { service, judgment, workingCount }: JudgedService): ServiceState {
+function readState(
+  world: World,
+  { service, judgment, workingCount, hasReturned }: JudgedService,
+): ServiceState {
   const { stack, arn } = service;
   const instances = getAccount(world, toEnvironmentKey(stack.place)).apprunner?.services[arn];
   const [tasks] = getCurrentServices(world, stack, arn);
@@ -121,6 +124,7 @@ function readState(world: World, { service, judgment, workingCount }: JudgedServ
     arn,
     judgment: judgment === 'open' || judgment === 'waiting' ? 'undetermined' : judgment,
     workingCount,
+    ...(hasReturned && { isPreviousVersion: true }),
     record: world.record,
     ...(tasks && { tasks }),
     ...(instances && { instances: toServiceView(instances, world.nowMs) }),

@@ -166,7 +166,7 @@ async function awaitRest(
   const returned = restored.length > 0 ? await watchServices(waiter, restored) : [];
   for (const { service, workingCount } of returned) {
     const failed = watches?.services.get(service.arn);
-    if (failed?.latest) failed.latest = { ...failed.latest, workingCount };
+    if (failed?.latest) failed.latest = { ...failed.latest, workingCount, hasReturned: true };
   }
   const all = [...judged, ...returned];
   // The tasks of a service that fails never rest.

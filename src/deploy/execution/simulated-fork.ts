@@ -34,7 +34,11 @@ export function forkAsSimulatedWorld(world: World, seen?: ObservedImages): World
     seen: seen ?? { byDefinition: {}, byStack: {} },
   };
   for (const key of Object.keys(copy.accounts) as EnvironmentKey[]) {
-    const { apprunner } = ensureEnvironment(copy, key);
+    const { apprunner, ecs } = ensureEnvironment(copy, key);
+    for (const service of Object.values(ecs.services)) {
+      delete service.awaitsService;
+      delete service.excusedUntilMs;
+    }
     if (isRealTime(world)) addRunningInstances(copy, key);
     const context = createSimulationContext(copy, key);
     const tasks = [...snapshotTasks(createEcsContext(copy, key)), ...snapshotInstances(apprunner)];

@@ -34,7 +34,19 @@ export function describeFailure(
       ],
       hint: 'Look for something that breaks after the start, such as a connection or a background job.',
     });
-  const { container, exit, ranMs } = failure;
+  return describeExit(service, failure, when);
+}
+
+/** @param when - Replaces the age of the container */
+export function describeExit(
+  service: StackService,
+  {
+    container,
+    exit,
+    ranMs,
+  }: Pick<Extract<TaskFailure, { kind: 'exit' }>, 'container' | 'exit' | 'ranMs'>,
+  when?: string,
+): Finding {
   const common = {
     code: 'CONTAINER-EXITED',
     key: `${exit.exitCode}`,

@@ -14,6 +14,7 @@ import type { Scenario } from '../../input/scenario/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { SensitiveValues } from '../../runtime/backends/sensitive-values.ts';
 import type { ContainerSettings, RuntimeKind, StackSettings } from '../../runtime/world/index.ts';
+import { getAwsState } from '../../runtime/world/index.ts';
 import { reportRejection } from '../documents/rejection.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import type { ReusedReports } from '../documents/reused-reports.ts';
@@ -198,9 +199,9 @@ export function addSavedValues(context: DeployContext, target: StackTarget): Sta
     { ...target, files, parameters: replaceFormerOutputs(world, target) },
     context.tx.worlds,
   );
-  const isProvisional = existing && world.settings[existing.stackId]?.provisional;
+  const onAws = existing && getAwsState(world.settings[existing.stackId]);
   const retained = applyPreviousValues(
-    isProvisional ? omitPreviousDefaults(linked, existing) : linked,
+    onAws ? omitPreviousDefaults(linked, existing, onAws.version?.parameters) : linked,
     existing,
     scenario,
   );
@@ -223,7 +224,8 @@ export function toPlanArguments(context: DeployContext, target: StackTarget) {
   const known = { invent, capabilities, rollbackDisabled, importsExisting, onChangedValue };
   const existsOnAws =
     target.isProvisional ||
-    (context.request.assumeExisting ?? findSavedSettings(context, target)?.existing);
+    (context.request.assumeExisting ??
+      (findSavedSettings(context, target) ?? target.settings)?.existing);
   const options = { ...known, existsOnAws: Boolean(existsOnAws), worlds: context.tx.worlds };
   return [world, registry, withStored, options] as const;
 }
@@ -248,6 +250,7 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
     ...target.files.substitutions,
     ...(Object.keys(images).length > 0 && { images }),
   };
+  const onAws = target.onAws ?? getAwsState(deployed);
   const isSaved = runsStage(request, 'saved-sources') && !request.ephemeral;
   const source = isSaved ? toStoredSource(context.tx, request, target) : stored?.source;
   return {
@@ -267,6 +270,7 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
     ...(target.assembly && { assembly: target.assembly }),
     ...((target.isAdded ?? (target.isDependency && stored?.isAdded)) && { isAdded: true }),
     ...(source && { source }),
+    ...(onAws && { onAws }),
     ...(request.purpose?.kind === 'project-deploy' && { hasProjectSettings: true }),
     ...((request.assumeExisting ?? target.existsOnAws ?? stored?.existing)
       ? { existing: { ...stored?.provisional, ...stored?.existing } }

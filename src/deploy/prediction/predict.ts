@@ -1,5 +1,10 @@
 import { switchToAwsTiming, type Timing } from '../../aws/ecs/index.ts';
-import { type Finding, identifyProblem, listFailedResources } from '../../base/findings/index.ts';
+import {
+  type Finding,
+  getPolicy,
+  identifyProblem,
+  listFailedResources,
+} from '../../base/findings/index.ts';
 import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
 import {
   buildObservedPrediction,
@@ -30,6 +35,9 @@ export interface PredictedRun {
   readonly assumptionKinds?: StackReport['assumptionKinds'];
   /** IDs of resources that the container run had to assume but this run found. */
   readonly elsewhere?: readonly string[];
+  /** Set with `assumptions`: the state in which the run has ended, and its stacks. */
+  readonly worlds?: readonly World[];
+  readonly reports?: readonly StackReport[];
 }
 
 /**
@@ -96,6 +104,8 @@ export function toPredictedRun(
       isObserved ? findings.map(stripTimestamps) : findings,
     ),
     ...(isObserved && {
+      worlds,
+      reports: done,
       assumptions: done.flatMap(({ assumptions }) => assumptions),
       assumptionKinds: new Map(done.flatMap(({ assumptionKinds = [] }) => [...assumptionKinds])),
     }),
@@ -111,7 +121,7 @@ export async function prepareReplay(
   realTime: RuntimeKind | undefined,
   before: Transaction,
   after: Transaction,
-  outcomes: readonly OperationOutcome[],
+  outcomes: readonly Pick<OperationOutcome, 'stack' | 'record'>[],
 ): Promise<Transaction> {
   if (realTime === undefined) return before;
   const { forkAsSimulation } = await import('./to-simulation.ts');
@@ -215,6 +225,7 @@ export function addPredictions<T extends StackReport>(
     findings: [
       ...addAwsOnlyErrors(item, found, isWaivedHere),
       ...listPredictedCallWarnings(item, found),
+      ...(isObserved ? listUpdateWarnings(item, found) : []),
     ],
     assumptions: [
       ...item.assumptions.filter(
@@ -235,7 +246,23 @@ function removeSimulatedOutput(finding: Finding): Finding {
 /** The warnings about a container that failed after its operation had completed here. */
 const LATE_FAILURES: readonly string[] = ['CONTAINER-EXITED', 'CHECK-FAILS', 'TARGET-UNHEALTHY'];
 
-/** An error replaces the warning about a connection that a container needs, or about a late failure. */
+/** Only a simulation tries the next task of a service, which an update can keep from starting. */
+function listUpdateWarnings(
+  { result, nested = [], findings }: StackReport,
+  predicted: readonly Finding[],
+): readonly Finding[] {
+  const updated = [result, ...nested].filter(({ operation }) => operation === 'UPDATE');
+  return predicted.filter(
+    (one) =>
+      one.severity === 'warning' &&
+      (one.facts?.isAboutNextTask || getPolicy(one).warning === 'update-cost') &&
+      !LATE_FAILURES.includes(one.code) &&
+      updated.some(({ stackName }) => stackName === one.stackName) &&
+      !findings.some(({ code, logicalId }) => code === one.code && logicalId === one.logicalId),
+  );
+}
+
+/** An error replaces the warning about the same problem. */
 function addAwsOnlyErrors(
   report: StackReport,
   predicted: readonly Finding[],
@@ -243,10 +270,11 @@ function addAwsOnlyErrors(
 ): readonly Finding[] {
   const findings = report.findings.filter(
     (local) =>
-      !['CONNECTION-BLOCKED', ...LATE_FAILURES].includes(local.code) ||
       local.severity === 'error' ||
       !predicted.some(
-        (other) => isAboutSame(local, other) && isAwsOnlyError({ ...report, findings: [] }, other),
+        (other) =>
+          isAboutSame(local, other) &&
+          isAwsOnlyError({ ...report, findings: [] }, other, isWaivedHere(other)),
       ),
   );
   const added = predicted.filter((one) =>
@@ -257,12 +285,14 @@ function addAwsOnlyErrors(
 
 /** The error about a late failure can point to another line. If tasks keep failing, it can name the cause. */
 function isAboutSame(local: Finding, other: Finding): boolean {
+  const hasSameCode = other.code === local.code && other.logicalId === local.logicalId;
+  if (!['CONNECTION-BLOCKED', ...LATE_FAILURES].includes(local.code)) return hasSameCode;
   if (local.keepsFailing)
     return listFailedResources(other).some((id) =>
       local.facts?.endangered?.some(({ logicalId }) => logicalId === id),
     );
   return LATE_FAILURES.includes(local.code)
-    ? other.code === local.code && other.logicalId === local.logicalId
+    ? hasSameCode
     : identifyProblem(other) === identifyProblem(local);
 }
 
@@ -349,7 +379,12 @@ function isAwsOnlyError(
   return (
     severity === 'error' &&
     (isWaivedHere || family.some(isWorseOnAws)) &&
-    family.some((stack) => stack.stackName === stackName) &&
+    // A stack that was not deployed has no nested stacks here.
+    family.some(
+      (stack) =>
+        stack.stackName === stackName ||
+        (stack.stackId === null && stackName.startsWith(`${stack.stackName}-`)),
+    ) &&
     !findings.some((other) => other.code === code && other.logicalId === logicalId)
   );
 }

@@ -17,6 +17,7 @@ import { isRealTime } from '../../runtime/backends/backends.ts';
 import {
   createEcsContext,
   forkWorld,
+  getAwsState,
   type ObservedImages,
   type RuntimeKind,
   toQualifiedStackName,
@@ -101,12 +102,17 @@ function observeImages(before: World, after: World, operations: Operations): Obs
     Object.values(before.accounts).flatMap(({ ecs }) => Object.keys(ecs.taskDefinitions)),
   );
   const isKnown = ({ definition }: ObservedServiceDeployment) => known.has(definition);
+  const hasNewTask = ({ tasks }: ObservedServiceDeployment): boolean =>
+    tasks.some(({ createdAtMs }) => createdAtMs > before.nowMs);
   const runs = operations.map(({ stack, record }) => {
     // The stack may have been removed since.
     const all = observeStackTree({ ...after, record }, after.engine.stacks[stack.stackId] ?? stack);
-    const isProvisional = before.settings[stack.stackId]?.provisional !== undefined;
-    const created = all.filter((run) => isProvisional || !isKnown(run));
-    return { of: toQualifiedStackName(stack.place, stack.stackName), all, made: created };
+    const onAws = getAwsState(before.settings[stack.stackId]);
+    // AWS would start the tasks that merely keep running here.
+    const images = onAws
+      ? { ...inferImages(all), ...onAws.images, ...inferImages(all.filter(hasNewTask)) }
+      : inferImages(all.filter((run) => !isKnown(run)));
+    return { of: toQualifiedStackName(stack.place, stack.stackName), all, images };
   });
   const earlier = [
     ...runs.flatMap(({ all }) => all).filter(isKnown),
@@ -114,7 +120,7 @@ function observeImages(before: World, after: World, operations: Operations): Obs
   ];
   return {
     byDefinition: { ...groupByDefinition(earlier), ...observeRunningInstances(before) },
-    byStack: Object.fromEntries(runs.map(({ of, made }) => [of, inferImages(made)])),
+    byStack: Object.fromEntries(runs.map(({ of, images }) => [of, images])),
     calls: listObservedCalls(after),
   };
 }

@@ -106,6 +106,8 @@ export interface StackTarget extends StackIdentity, StackValues {
   readonly existsOnAws?: true;
   /** Set if a new stack is to run in containers although AWS would not create it. */
   readonly isProvisional?: boolean;
+  /** Replaces that of the saved stack. */
+  readonly onAws?: StackSettings['onAws'];
   readonly formerOutputs?: StackSettings['formerOutputs'];
   /** The IDs of the local images that its containers run by name. */
   readonly imageIds?: { readonly [image: string]: string };

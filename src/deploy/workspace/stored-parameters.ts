@@ -55,10 +55,19 @@ export function applyPreviousValues(
   };
 }
 
-/** A stack that AWS has not created takes each default from the current template. */
-export function omitPreviousDefaults(target: StackTarget, { model }: Stack): StackTarget {
+/**
+ * A parameter that the stack would not have on AWS takes its default from the current template.
+ *
+ * @param onAws - The values that the stack would have there
+ */
+export function omitPreviousDefaults(
+  target: StackTarget,
+  { model }: Stack,
+  onAws: StackTarget['parameters'] = {},
+): StackTarget {
   const previousParameters = (target.previousParameters ?? Object.keys(model.parameters)).filter(
-    (name) => model.origins?.inputs[`parameter ${name}`]?.kind !== 'default',
+    (name) =>
+      Object.hasOwn(onAws, name) || model.origins?.inputs[`parameter ${name}`]?.kind !== 'default',
   );
   return { ...target, previousParameters };
 }

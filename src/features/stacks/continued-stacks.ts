@@ -15,7 +15,7 @@ import { forkTransaction } from '../../deploy/workspace/transaction.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { planWithPlaceholders } from './deploy-placeholders.ts';
-import { seedAndPlan } from './plan-deployment.ts';
+import { seedAndPlan } from './seed-and-plan.ts';
 
 export interface ContinuedStacks {
   readonly targets: readonly StackTarget[];

@@ -24,10 +24,11 @@ import { refuseSimulatedTest } from './deploy-options.ts';
 import { confirmRuntime } from './deploy-runtime.ts';
 import type { NeededStacks } from './docker/add-stacks.ts';
 import type { PlannedDeployment } from './plan-deployment.ts';
-import { planDeployment, reportRejection, seedAndPlan } from './plan-deployment.ts';
+import { planDeployment, reportRejection } from './plan-deployment.ts';
 import type { StackRun } from './run-plans.ts';
 import { buildDeployResult, concludeRun, joinRuns, resumePending, runStacks } from './run-plans.ts';
 import { refuseClashingCopy } from './second-copy.ts';
+import { seedAndPlan } from './seed-and-plan.ts';
 import type { MissingImage } from './setup/missing-images.ts';
 
 export async function deployTargets(
@@ -159,9 +160,13 @@ async function buildAndRun(
     if (startsServersEarly && builds.length > 0)
       await (await import('./docker/warm-up.ts')).warmUp(chosen, targets, runner, building);
   };
-  const warming = warmUp();
-  await Promise.allSettled([building, warming]);
-  const [built] = await Promise.all([building, warming]);
+  const announce = async (): Promise<void> => {
+    if (builds.length > 0 && isPredicted(context))
+      await (await import('./certain-errors.ts')).announceCertainErrors(chosen, targets, building);
+  };
+  const meanwhile = [warmUp(), announce()];
+  await Promise.allSettled([building, ...meanwhile]);
+  const [built] = await Promise.all([building, ...meanwhile]);
   if ('reports' in built) return concludeUnbuilt(context, kind, planned, built, runner);
 
   const aborted = await resumePending(chosen, context.tx.session(kind), runner);
@@ -171,6 +176,10 @@ async function buildAndRun(
   if ('rejection' in final) return reportRejection(context, planned.targets, final, runner);
   if (!context.request.execute) return createChangeSets(chosen, built.targets, final.all);
   return { run: await runStacks(chosen, built.targets, final.all, runner), builds };
+}
+
+function isPredicted({ request }: DeployContext): boolean {
+  return request.predict && request.execute && isOwnDeployment(request);
 }
 
 /** A base needs no image of its own to show what the update does. `check` judges each start by itself. */
@@ -268,7 +277,11 @@ async function concludeUnbuilt(
   }
   const worlds = context.tx.worlds.filter((world) => world.kind === kind);
   const own = { ...context, defaultRuntime: kind };
-  const result = await buildDeployResult(own, planned.targets, reports, { worlds });
   const { interrupted } = runner;
+  const all =
+    isPredicted(context) && !interrupted
+      ? await (await import('./certain-errors.ts')).addOutcomeOnAws(own, planned.targets, reports)
+      : reports;
+  const result = await buildDeployResult(own, planned.targets, all, { worlds });
   return { result: interrupted ? markInterrupted(result) : result, interrupted };
 }

@@ -33,9 +33,9 @@ import type { OpenedInputs } from './base-runs.ts';
 import { validateOptions } from './deploy-options.ts';
 import { hadPlaceholders } from './deploy-runtime.ts';
 import { deployTargets } from './deploy-targets.ts';
-import { seedAndPlan } from './plan-deployment.ts';
 import { trackRepeats } from './repeats.ts';
 import type { SourcedTargets } from './saved-builds.ts';
+import { seedAndPlan } from './seed-and-plan.ts';
 import { describeCopies, describeOtherSource } from './stack-sources.ts';
 
 export async function runDeploy(

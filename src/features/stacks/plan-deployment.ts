@@ -1,19 +1,15 @@
 // Plans the stacks of a deployment, and chooses their runtime from that plan.
 
-import { toEnvironmentKey } from '../../base/common/index.ts';
 import type { StackReport } from '../../deploy/documents/result-document.ts';
 import type { OperationRunner } from '../../deploy/execution/run-operation.ts';
 import type { RuntimeChoice } from '../../deploy/planning/choose-runtime.ts';
 import type { DeployContext, DeployPlan } from '../../deploy/planning/plan-stacks.ts';
-import { collectNoEchoValues, getSession, planAll } from '../../deploy/planning/plan-stacks.ts';
+import { collectNoEchoValues } from '../../deploy/planning/plan-stacks.ts';
 import type { PredictedRun } from '../../deploy/prediction/predict.ts';
 import type { Outcome } from '../../deploy/requests/index.ts';
-import { getStartedImages, runsStage } from '../../deploy/requests/purpose.ts';
-import { seedWorld } from '../../deploy/seeding/seed-world.ts';
+import { runsStage } from '../../deploy/requests/purpose.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import { isRealTime, selectContainerRuntime } from '../../runtime/backends/backends.ts';
-import type { World } from '../../runtime/world/index.ts';
-import { createDeployedBase } from '../../runtime/world/index.ts';
 import { planWithPlaceholders } from './deploy-placeholders.ts';
 import {
   inferRuntimeFromImports,
@@ -22,6 +18,7 @@ import {
   validateRuntime,
 } from './deploy-runtime.ts';
 import { buildDeployResult, continuePastFailures, resumePending } from './run-plans.ts';
+import { seedAndPlan } from './seed-and-plan.ts';
 
 export interface PlannedDeployment {
   /** The stacks, with their placeholders. */
@@ -79,26 +76,6 @@ export async function planDeployment(
   const isFreeChoice =
     request.runtime === 'auto' && !importRuntime && sessions.length === 0 && !isMoving;
   return { targets, plan, prediction, choice, isFreeChoice };
-}
-
-export function seedAndPlan(context: DeployContext, targets: readonly StackTarget[]) {
-  for (const target of targets) {
-    const { world } = getSession(context, target);
-    seedWorld(world, toEnvironmentKey(target.place), context.scenario, target.lookedUp);
-    if (context.request.purpose?.kind === 'deployed-base') {
-      world.base ??= createDeployedBase();
-      const stackNames = targets.flatMap((one) => (one.continuesPastErrors ? one.stackName : []));
-      if (stackNames.length > 0) world.continuation = { stackNames, rejections: new Map() };
-    }
-    const services = getStartedImages(context.request);
-    if (runsStage(context.request, 'separate-starts'))
-      world.started ??= { ...(services && { services }), earlier: listTaskDefinitions(world) };
-  }
-  return planAll(context, targets);
-}
-
-function listTaskDefinitions({ accounts }: World): readonly string[] {
-  return Object.values(accounts).flatMap(({ ecs }) => Object.keys(ecs.taskDefinitions));
 }
 
 export async function reportRejection(

@@ -9,6 +9,7 @@ import type { StackTarget } from '../../deploy/targets/targets.ts';
 import { needsRecreation } from '../../deploy/workspace/stored-parameters.ts';
 import type { Transaction } from '../../deploy/workspace/transaction.ts';
 import type { FindingResult } from '../../output/result/index.ts';
+import { findOwningStack, type ResultDocument } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 
 const TEXTS_MAX = 1_000;
@@ -55,7 +56,8 @@ export function trackRepeats(
       return outcome;
     const newAssumptions = result.assumptions.filter(isNew);
     const lasting = result.diagnosis.filter(
-      ({ severity, code }) => severity !== 'error' && !EVENT_CODES.includes(code),
+      (one) =>
+        (one.severity !== 'error' || isOnlyOnAws(one, result)) && !EVENT_CODES.includes(one.code),
     );
     world.reported = { texts: [...texts].slice(-TEXTS_MAX), findings: lasting.map(identify) };
     tx.session(world.kind).save();
@@ -69,6 +71,12 @@ export function trackRepeats(
     return { ...outcome, result: { ...result, diagnosis, newAssumptions } };
   };
   return { note, mark };
+}
+
+/** Such an error stays while the user works on the application. */
+function isOnlyOnAws(finding: FindingResult, { stacks }: ResultDocument): boolean {
+  const owner = findOwningStack(finding, stacks);
+  return stacks.some(({ stackName, verdict }) => stackName === owner && verdict === 'stable');
 }
 
 function identify({ severity, code, stackName, logicalId, title }: FindingResult): string {

@@ -1,4 +1,5 @@
 import { isErrorFinding } from '../../base/findings/index.ts';
+import { findStack } from '../../cloudformation/engine/index.ts';
 import { noteUnusedScales } from '../../deploy/containers/scaled-services.ts';
 import { listSkippedStacks, recordChecklist } from '../../deploy/documents/checklist.ts';
 import { buildProof } from '../../deploy/documents/proof.ts';
@@ -11,13 +12,22 @@ import {
 import { applyStacks, finishStacks, listBlockers } from '../../deploy/execution/deploy-stacks.ts';
 import { isAborted, type OperationRunner } from '../../deploy/execution/run-operation.ts';
 import { addFixes } from '../../deploy/fixes/add-fixes.ts';
-import { addConnectionLoss, type StackOutcome } from '../../deploy/outcomes/stack-outcome.ts';
+import {
+  addConnectionLoss,
+  isStableEverywhere,
+  type StackOutcome,
+} from '../../deploy/outcomes/stack-outcome.ts';
 import { suggestNextStep } from '../../deploy/pipeline/next-step.ts';
 import { completeFindings, type ReportOptions } from '../../deploy/pipeline/pipeline.ts';
+import { isOwnDeployment } from '../../deploy/pipeline/policy/first-creation.ts';
 import { describeUncheckedFacts } from '../../deploy/pipeline/unread-facts.ts';
 import type { StackPlan } from '../../deploy/planning/plan-deploy.ts';
 import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
-import { resolveSettings } from '../../deploy/planning/plan-stacks.ts';
+import {
+  findSavedSettings,
+  getSession,
+  resolveSettings,
+} from '../../deploy/planning/plan-stacks.ts';
 import { explainLateCheckFailures } from '../../deploy/prediction/late-check-failures.ts';
 import {
   addPredictions,
@@ -37,7 +47,12 @@ import { maskNoEchoDeep } from '../../input/language/index.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
 import { addForcedDeployments } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
-import { getStackSettings, type StackSettings, type World } from '../../runtime/world/index.ts';
+import {
+  getAwsState,
+  getStackSettings,
+  type StackSettings,
+  type World,
+} from '../../runtime/world/index.ts';
 import type { PendingTest } from './smoke-test/observe-deployment.ts';
 
 export interface PredictedContext extends DeployContext {
@@ -78,12 +93,34 @@ export async function runStacks(
     after = forkTransaction(tx);
   };
   const own = before ? { ...context, beforeRemoval } : context;
-  const test = await prepareTest(context, targets, runner);
-  const applied = await applyStacks(own, targets, planned, runner, test?.onServing);
+  const marked = before ? await markUnpredicted(context, targets, planned) : targets;
+  const test = await prepareTest(context, marked, runner);
+  const applied = await applyStacks(own, marked, planned, runner, test?.onServing);
   await test?.finish();
   if (request.scale) noteUnusedScales(context, targets);
   const done = await finishStacks(own, applied, runner);
   return { targets, planned, before, after, done, blockers: listBlockers(applied) };
+}
+
+/** A command in containers can be killed before its prediction, which must not count as a success on AWS. */
+async function markUnpredicted(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+  planned: readonly StackPlan[],
+): Promise<readonly StackTarget[]> {
+  const worlds = targets.map((target) => getSession(context, target).world);
+  if (!savesAwsStates(context) || !worlds.some(isRealTime)) return targets;
+  const { readAwsState } = await import('./aws-versions.ts');
+  return targets.map((target, index) => {
+    if (planned[index]?.step === 'nothing') return target;
+    const { world } = getSession(context, target);
+    const onAws = readAwsState(world, findStack(world.engine, target.place, target.stackName));
+    return onAws ? { ...target, onAws } : target;
+  });
+}
+
+function savesAwsStates({ request }: DeployContext): boolean {
+  return isOwnDeployment(request) && !request.ephemeral;
 }
 
 async function prepareTest(
@@ -150,7 +187,7 @@ export async function concludeRun(
   const all =
     before === undefined || isAborted(runner)
       ? { targets, reports: outcomes }
-      : await continuePastFailures({ ...rerun, tx: before }, targets, outcomes);
+      : await revealErrors({ ...rerun, tx: before }, targets, outcomes);
   const result = await buildDeployResult(context, all.targets, all.reports, { ...run, blockers });
   // Ctrl-C is the usual end of `--follow`, which starts only after the deployment.
   const isFollowed = request.follow && !result.skippedStacks && result.verdict === 'stable';
@@ -162,6 +199,25 @@ export async function concludeRun(
   const next = suggestNextStep(context, targets, covered, result.decisiveAssumptions);
   const proven = { ...result, proof: maskNoEchoDeep({ ...proof, ...(next && { next }) }) };
   return { result: proven, interrupted: false };
+}
+
+/** @param context - Its transaction is the state before the deployment */
+async function revealErrors(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+  outcomes: readonly StackOutcome[],
+): ReturnType<typeof continuePastFailures> {
+  const { kind } = outcomes.find(({ world }) => isRealTime(world))?.world ?? {};
+  // The prediction of a run that works here has shown every error that AWS would reach.
+  const hasFailedHere = outcomes.some(
+    ({ result, judged = [] }) =>
+      result.verdict !== 'stable' || judged.some((one) => one.judgment === 'failing'),
+  );
+  if (!kind || !hasFailedHere || !context.request.predict || !isOwnDeployment(context.request))
+    return continuePastFailures(context, targets, outcomes);
+  const { addHiddenErrors } = await import('./certain-errors.ts');
+  const reports = await addHiddenErrors({ ...context, defaultRuntime: kind }, targets, outcomes);
+  return { targets, reports };
 }
 
 /**
@@ -200,23 +256,38 @@ async function addPredictionsAndFixes(
   { after, targets, planned, done }: StackRun,
 ): Promise<readonly StackOutcome[]> {
   const realTime = done.find(({ world }) => isRealTime(world))?.world.kind;
-  const finished = done.flatMap((outcome) => outcome.ended ?? []);
-  const start = await prepareReplay(realTime, before, after, finished);
+  const wasAhead = (outcome: StackOutcome): boolean => {
+    const target = targets.find(({ stackName }) => stackName === outcome.result.stackName);
+    const saved = target && findSavedSettings({ tx: before }, target);
+    return outcome.settings.provisional !== undefined || getAwsState(saved) !== undefined;
+  };
+  const finished = done.flatMap((outcome) => {
+    const { ended, unchanged: stack, world } = outcome;
+    return ended ?? (stack && wasAhead(outcome) ? { stack, record: world.record } : []);
+  });
+  const copy = await prepareReplay(realTime, before, after, finished);
   const predicting = { ...context, inspectsOnlyFailures: realTime === undefined };
-  if (done.some(({ settings }) => settings.provisional)) {
-    const provisional = await import('./docker/provisional-stacks.ts');
-    const created = await provisional.undoProvisionalStacks(context, start, targets);
-    const onAws = await predictDeploy(predicting, start, created, 'aws');
-    const judged = provisional.judgeAsCreations(done, onAws).map(explainLateCheckFailures);
-    provisional.confirmCreatedStacks(context, judged);
-    return addFixes(context, start, created, judged, async () => onAws);
-  }
+  const versions = done.some(wasAhead) ? await import('./aws-versions.ts') : undefined;
+  const { tx: start, targets: onAws } = (await versions?.returnToAws(
+    context,
+    forkTransaction(copy),
+    targets,
+  )) ?? { tx: copy, targets };
   const expected =
-    context.prediction ?? (await predictDeploy(predicting, start, targets, 'aws', planned));
-  const repeat = realTime && (async () => expected);
-  const predicted = addPredictions(done, expected);
+    (versions ? undefined : context.prediction) ??
+    (await predictDeploy(predicting, start, onAws, 'aws', versions ? [] : planned));
+  const predicted =
+    versions?.judgeOnAws(done, expected, wasAhead) ?? addPredictions(done, expected);
   const explained = realTime ? predicted.map(explainLateCheckFailures) : predicted;
-  return addFixes(context, start, targets, explained, repeat);
+  if (savesAwsStates(context) && (realTime || versions || !explained.every(isStableEverywhere)))
+    (await import('./aws-versions.ts')).saveAwsStates(
+      context,
+      { before, start },
+      explained,
+      expected,
+    );
+  const repeat = realTime || versions ? async () => expected : undefined;
+  return addFixes(context, start, onAws, explained, repeat);
 }
 
 /** Resumes unfinished operations. Returns an outcome only if the command must stop. */

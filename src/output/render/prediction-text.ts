@@ -18,6 +18,12 @@ export function describeOutcomeOnAws(stack: StackResult): string | undefined {
   // A nested stack, or a service's next task, can fail although this operation does not.
   if (failure === null && ['failed', 'would-hang'].includes(stack.verdict)) return undefined;
   const { verdict, status, minutes, risks, pauses = [] } = onAws;
+  // A prediction that shows no failure must not contradict the verdict.
+  if (
+    ['failed', 'would-hang'].includes(stack.verdict) &&
+    ['stable', 'undetermined'].includes(verdict)
+  )
+    return verdict === 'stable' ? explainLocalFailure(stack) : undefined;
   const time = formatMinuteRange(minutes);
   const outcomes: { readonly [V in Verdict]: string } = {
     stable: risks
@@ -31,9 +37,6 @@ export function describeOutcomeOnAws(stack: StackResult): string | undefined {
   };
   return [
     `On AWS: ${outcomes[verdict]}`,
-    ...(verdict === 'stable' && ['failed', 'would-hang'].includes(stack.verdict)
-      ? [explainLocalFailure(stack)]
-      : []),
     ...(onAws.mayComplete ? ['may also complete while the service keeps restarting'] : []),
     ...pauses.map((one) => describePause(one, stack)),
   ].join('; ');
@@ -44,8 +47,8 @@ function explainLocalFailure({ services }: StackResult): string {
   return services.some(({ tasks }) =>
     tasks.some(({ stopCode }) => stopCode === 'TaskFailedToStart'),
   )
-    ? 'that holds only if its tasks get on AWS what they lacked here'
-    : 'a local setting or local timing can have failed this run (--timing aws waits as AWS does)';
+    ? 'It fails on AWS too, unless its tasks get there what they lacked here'
+    : 'A local setting or local timing can be the cause (--timing aws waits as AWS does)';
 }
 
 const PAUSE_ENDINGS: { readonly [Action in PredictedPause['onTimeout']]: string } = {
@@ -77,8 +80,8 @@ export function summarizeOtherCourse(stack: StackResult): string[] {
 export function describePrediction(stack: StackResult): string | undefined {
   const { onAws, resources } = stack;
   const outcome = describeOutcomeOnAws(stack);
-  if (outcome === undefined || onAws === undefined || onAws.minutes.high <= 1 || onAws.pauses)
-    return outcome;
+  if (outcome === undefined || onAws?.verdict !== getCombinedVerdict(stack)) return outcome;
+  if (onAws.minutes.high <= 1 || onAws.pauses) return outcome;
   const names = listConstructNames(resources);
   // The type of the resource would take a second row.
   const reason = onAws.dominatedBy.replace(

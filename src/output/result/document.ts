@@ -141,7 +141,7 @@ export interface SkippedStack {
 /** A warning or note that is not reported. */
 export type SuppressedFinding = Pick<
   FindingResult,
-  'code' | 'stackName' | 'logicalId' | 'introduced'
+  'code' | 'stackName' | 'logicalId' | 'introduced' | 'keepsFailing'
 >;
 
 export interface RuntimeSummary {
@@ -398,12 +398,14 @@ export interface StackEventResult {
   readonly detailedStatus?: DetailedStatus;
 }
 
-/** How a service in containers was judged at the end of a deployment. Both fields are absent otherwise. */
+/** How a service in containers was judged at the end of a deployment. The fields are absent otherwise. */
 export interface WatchResult {
   /** An `idle` service has no desired tasks, or the command did not start or update it. */
   readonly judgment?: 'working' | 'failing' | 'undetermined' | 'idle';
   /** The number of tasks that are ready and have passed their watch. After a failed edit, they have the previous version. */
   readonly workingCount?: number;
+  /** Set if an edit has not passed its watch, and the service has returned to its previous version. */
+  readonly isPreviousVersion?: true;
 }
 
 /** An ECS service as it was when its handler finished, before any stack rollback. */

@@ -6,7 +6,7 @@ import { getCombinedVerdict } from './build.ts';
 import type { ChecklistEntry } from './checklist.ts';
 import { listUncheckedEntries } from './checklist.ts';
 import type { FindingResult, ResultDocument } from './document.ts';
-import { isCause, type JudgedFinding, mapCauses } from './judgment.ts';
+import { hasJudgment, isCause, type JudgedFinding, mapCauses } from './judgment.ts';
 
 export interface FailureOptions {
   readonly strict?: boolean | undefined;
@@ -41,7 +41,10 @@ export function applyFailurePolicy(
       ([stack, causes]) => getCombinedVerdict(stack) === 'stable' || areTolerated(causes, onlyNew),
     );
   const passes = isStable || isExcused;
-  const failsOnWarnings = passes && counted.some((one) => isBlockingWarning(one, options));
+  const failsOnWarnings =
+    passes &&
+    (counted.some((one) => isBlockingWarning(one, options)) ||
+      (failOn !== 'error' && hasUnreportedOutage(result)));
   const failsOnUnchecked =
     passes &&
     strict &&
@@ -56,6 +59,14 @@ export function applyFailurePolicy(
     ...(failsOnUnchecked && { failedOnUnchecked: true }),
     ...(strict && { strict }),
   };
+}
+
+/** A finding carries what the user says about an outage. Without one, the judgment itself decides. */
+function hasUnreportedOutage({ stacks, diagnosis, suppressed = [] }: ResultDocument): boolean {
+  const isReported =
+    [...diagnosis, ...suppressed].some(({ keepsFailing }) => keepsFailing) ||
+    diagnosis.some(isCause);
+  return !isReported && stacks.some((stack) => hasJudgment(stack, 'failing'));
 }
 
 function isBlockingWarning(

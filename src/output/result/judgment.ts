@@ -2,7 +2,7 @@
 
 import { type Fix, getPolicy, isFindingCode, type Verdict } from '../../base/findings/index.ts';
 import { getCombinedVerdict, getWorstVerdict } from './build.ts';
-import type { FindingResult, ResultDocument, StackResult } from './document.ts';
+import type { FindingResult, ResultDocument, StackResult, WatchResult } from './document.ts';
 
 /** A finding as far as it can affect a verdict. A suppressed one has no severity. */
 export type JudgedFinding = Pick<FindingResult, 'code' | 'stackName'> &
@@ -112,14 +112,27 @@ export function judgeTrial(finding: FindingResult, trial: ResultDocument): Fix['
   };
 }
 
+export function hasJudgment(
+  { services, appRunnerServices = [] }: StackResult,
+  judgment: WatchResult['judgment'],
+): boolean {
+  return [...services, ...appRunnerServices].some((one) => one.judgment === judgment);
+}
+
 function judgeStacks(result: Facts): readonly StackResult[] {
   return [...mapCauses(result)].map(([stack, causes]): StackResult => {
-    const { verdict, onAws, baseVerdict } = stack;
+    const { onAws, baseVerdict } = stack;
     // The entry of a base stands for an update that was not tried.
     if (baseVerdict !== undefined) return { ...stack, verdict: 'undetermined' };
+    // A service that is not proven leaves the outcome open even if no finding says so.
+    const isUnproven =
+      hasJudgment(stack, 'undetermined') &&
+      ![...causes, ...(result.suppressed ?? [])].some(
+        ({ stackName }) => stackName === stack.stackName,
+      );
     return {
       ...stack,
-      verdict: judgeStack(verdict, causes).verdict,
+      verdict: judgeStack((isUnproven ? markUnproven(stack) : stack).verdict, causes).verdict,
       ...(onAws && { onAws: { ...onAws, verdict: judgeStack(onAws.verdict, causes).verdict } }),
     };
   });

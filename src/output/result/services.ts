@@ -70,7 +70,7 @@ export function buildServiceResults({
 }
 
 /** A service in containers at the end of a command. */
-export interface ServiceState extends Required<WatchResult> {
+export interface ServiceState extends WatchResult {
   readonly arn: string;
   readonly record: EventRecord;
   readonly tasks?: ServiceView;
@@ -84,19 +84,37 @@ export function addServiceStates(
 ): StackResult {
   const find = (serviceArn: string) => states.find(({ arn }) => arn === serviceArn);
   const services = result.services.map((old): ServiceResult => {
-    const { judgment, workingCount = 0, tasks, record } = find(old.serviceArn) ?? {};
+    const {
+      judgment,
+      workingCount = 0,
+      isPreviousVersion,
+      tasks,
+      record,
+    } = find(old.serviceArn) ?? {};
     if (!judgment || !tasks || !record) return old;
     // The tasks of a failed edit explain the failure.
     const { events, ...now } = toServiceResult(old.logicalId, tasks, record);
     const { runningCount, pendingCount } = now;
     const current = result.failure === null ? now : { runningCount, pendingCount };
-    return { ...old, ...current, judgment, workingCount };
+    return {
+      ...old,
+      ...current,
+      judgment,
+      workingCount,
+      ...(isPreviousVersion && { isPreviousVersion }),
+    };
   });
   const appRunnerServices = result.appRunnerServices?.map((old): AppRunnerServiceResult => {
-    const { judgment, workingCount = 0, instances } = find(old.serviceArn) ?? {};
+    const { judgment, workingCount = 0, isPreviousVersion, instances } = find(old.serviceArn) ?? {};
     if (!judgment || !instances) return old;
     const now = result.failure === null && toAppRunnerResult(old.logicalId as LogicalId, instances);
-    return { ...old, ...now, judgment, workingCount };
+    return {
+      ...old,
+      ...now,
+      judgment,
+      workingCount,
+      ...(isPreviousVersion && { isPreviousVersion }),
+    };
   });
   return { ...result, services, ...(appRunnerServices && { appRunnerServices }) };
 }
@@ -174,11 +192,6 @@ function toTaskResult(task: ServiceView['tasks'][number]): TaskResult {
 }
 
 /** Whether an edit of the service has failed, and its previous version works. */
-export function hasReturned(
-  { judgment, workingCount = 0 }: WatchResult,
-  { verdict, duration, forcedDeployments, parent }: StackResult,
-): boolean {
-  // Only a root stack lists the forced deployments.
-  const isForced = parent === null ? forcedDeployments !== undefined : duration === null;
-  return isForced && verdict === 'failed' && judgment === 'failing' && workingCount > 0;
+export function hasReturned({ isPreviousVersion, workingCount = 0 }: WatchResult): boolean {
+  return isPreviousVersion === true && workingCount > 0;
 }

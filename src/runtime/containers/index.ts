@@ -112,7 +112,7 @@ export {
   type ServerVariable,
 } from './server-variables.ts';
 export { listStandIns, toStandIns } from './stand-ins.ts';
-export type { LocalSite, MissingValue, VersionProof } from './state.ts';
+export type { Crash, LocalSite, MissingValue, VersionProof } from './state.ts';
 export {
   type AddressSetting,
   type ApplicationCall,

@@ -73,6 +73,8 @@ export interface ContainerRuntimeState extends ObservationState {
   soundVersions?: { [service: string]: SoundVersion };
   /** By service: what the watches of its tasks have shown. */
   watchResults?: { [service: string]: WatchResult };
+  /** The latest crash of each service, until a task of the same version has run for longer. */
+  crashes?: { [service: string]: Crash };
   /** By service of a stopped stack: a task that it ran, with which the next deployment compares. */
   lastTasks?: { [service: string]: ContainerTask };
   /** The names of the containers that have crashed under emulation. Their images are built for this machine. */
@@ -98,6 +100,14 @@ export interface SoundVersion {
   readonly lacking?: readonly string[];
 }
 
+export interface Crash extends TaskVersion {
+  readonly container: string;
+  readonly exit: Pick<ContainerExit, 'exitCode' | 'outOfMemory' | 'logTail'>;
+  readonly ranMs: number;
+  /** Set if it happened between commands, and no result has named it yet. */
+  isMissed?: true;
+}
+
 export interface WatchResult {
   readonly stackId: StackId;
   /** Whether any version of the service has worked. False if the only ones have failed. */
@@ -105,13 +115,17 @@ export interface WatchResult {
   proof?: VersionProof;
 }
 
-/** A version that has passed its watch. A failure of one of its tasks removes this. */
-export interface VersionProof {
-  readonly deployment: string;
+/** What the tasks of a service run. */
+export interface TaskVersion {
   /** By container. */
   readonly images: { readonly [container: string]: ImageVersion };
   /** Identifies the rest of the plan of its tasks, and the secrets that they got. */
   readonly digest: string;
+}
+
+/** A version that has passed its watch. A failure of one of its tasks removes this. */
+export interface VersionProof extends TaskVersion {
+  readonly deployment: string;
   /** How many tasks ran together, and for how long. */
   readonly taskCount: number;
   readonly watchedMs: number;

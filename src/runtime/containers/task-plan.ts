@@ -2,7 +2,7 @@
 
 import { findBuiltImage, type NamedContainer } from '../../aws/task-runtime/index.ts';
 import { computeDigest } from '../../base/common/index.ts';
-import type { ContainerTask, ImageVersion } from './state.ts';
+import type { ContainerTask, ImageVersion, TaskVersion } from './state.ts';
 
 /** The parts of a task that decide its plan. */
 export type TaskInputs = Pick<
@@ -101,4 +101,18 @@ function identifyImage(image?: ImageVersion, other?: ImageVersion): string | und
 
 export function isSameImage(a: ImageVersion | undefined, b: ImageVersion | undefined): boolean {
   return identifyImage(a, b) === identifyImage(b, a);
+}
+
+export function identifyVersion(task: ContainerTask): TaskVersion {
+  const { images, secrets = '', ...plan } = planTask(task);
+  const parts = [plan, secrets, task.stackSecretsDigest ?? ''];
+  return { images, digest: computeDigest('sha256', JSON.stringify(parts)) };
+}
+
+export function isOfVersion(task: ContainerTask, version: TaskVersion): boolean {
+  const { images, digest } = identifyVersion(task);
+  return (
+    digest === version.digest &&
+    Object.entries(images).every(([name, image]) => isSameImage(image, version.images[name]))
+  );
 }

@@ -57,7 +57,9 @@ export function lookUpBehavior(
   const isUnpushed = task.service !== null && context.isImageUnpushed?.(task.service, image);
   const absence = profile?.exists === false || isUnpushed ? 'not-found' : undefined;
   const refusal = task.deniedImages?.includes(image) ? 'denied' : absence;
-  const pull = refusal !== undefined && !match.named && ({ pull: [refusal] } as const);
+  // That an image has run here does not put it into the repository.
+  const isStated = match.named && !(isUnpushed && context.isObserved);
+  const pull = refusal !== undefined && !isStated && ({ pull: [refusal] } as const);
   const inferred =
     match.named || context.awaitsStarts ? {} : inferBehavior(context, task, container, scenario);
   const behavior = { ...platforms, ...pull, ...inferred, ...match.behavior };
@@ -67,7 +69,7 @@ export function lookUpBehavior(
     !(context.isObserved || match.isOfProgram || behavior.exits) &&
     dependents.some((dependent) => dependent.image === image);
   const isInferred = inferred.exits !== undefined || inferred.missingProgram !== undefined;
-  if (isUnpushed && !match.named) return { behavior };
+  if (isUnpushed && !isStated) return { behavior };
   if ((match.named && !describesDependent) || isInferred || isPlatformMismatch(behavior, task))
     return { behavior };
   const displayName = build?.name ?? image; // usable as a scenario key

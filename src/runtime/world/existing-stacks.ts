@@ -4,7 +4,21 @@ import type { AssumedResources } from '../../aws/resources/index.ts';
 import { wasCreatedInOperation } from '../../base/events/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { getStackSettings } from './stacks.ts';
-import type { World } from './world.ts';
+import type { AwsState, StackSettings, World } from './world.ts';
+
+/** A provisional stack of release 0.11.0 has no state of its own. */
+export function getAwsState({
+  onAws,
+  provisional,
+}: Partial<StackSettings> = {}): AwsState | undefined {
+  return onAws ?? (provisional && {});
+}
+
+/** Whether AWS would not have created a stack that exists here. */
+export function isAbsentOnAws(settings: StackSettings | undefined): boolean {
+  const state = getAwsState(settings);
+  return state !== undefined && state.version === undefined;
+}
 
 /** A resource that an update adds or replaces is new on AWS too, so only the stack's creation waives anything. */
 export function findAssumedResources(world: World, stack: Stack): AssumedResources | undefined {

@@ -26,7 +26,7 @@ export {
   noteUpdateRead,
   waiveFault,
 } from './deployed-base.ts';
-export { findAssumedResources } from './existing-stacks.ts';
+export { findAssumedResources, getAwsState, isAbsentOnAws } from './existing-stacks.ts';
 export { bringStackBack, listRootStacks, resolveMoves, setStackAside } from './moved-stacks.ts';
 export {
   type AccountResource,
@@ -52,6 +52,7 @@ export { findInboxUrl, INBOX_ORIGIN, INBOX_PORT, toServerKey } from './test-serv
 export { getTestWindow, setTestWindow, type TestedExit } from './test-window.ts';
 export type {
   AssemblyRecord,
+  AwsState,
   BuildSource,
   ChangeSet,
   ClientSignal,

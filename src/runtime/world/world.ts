@@ -352,6 +352,8 @@ export interface StackSettings {
   readonly existing?: AssumedResources['resources'];
   /** Set while the stack runs in containers although AWS would not have created it. It has the same resources as `existing`. */
   readonly provisional?: AssumedResources['resources'];
+  /** Set while AWS would not have completed the last creation or update. */
+  readonly onAws?: AwsState;
   /** The imports of the project's stacks that a check does not simulate. */
   readonly importers?: readonly { readonly stackName: string; readonly exportName: string }[];
   readonly containers?: ContainerSettings;
@@ -366,6 +368,19 @@ export interface StackSettings {
   readonly hasProjectSettings?: true;
   /** The outputs of the stack before it moved to Docker, which a command can still pass to other stacks. */
   readonly formerOutputs?: Stack['outputs'];
+}
+
+/** What AWS would have of a stack that is further ahead on this machine. */
+export interface AwsState {
+  /** The last version that AWS would have completed. Absent if it would not have created the stack. */
+  readonly version?: {
+    readonly template: string;
+    /** By file. */
+    readonly nestedTemplates: { readonly [file: string]: string };
+    readonly parameters: { readonly [name: string]: string };
+  };
+  /** How the containers behaved when they last started, without their output. */
+  readonly images?: Scenario['images'];
 }
 
 /** What a stack was deployed from. Paths are relative to the state directory. */

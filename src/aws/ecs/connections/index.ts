@@ -20,4 +20,5 @@ export {
   listTaskNames,
   type TaskName,
 } from './names.ts';
+export { listOwnResources } from './references.ts';
 export type { ConfiguredContainer } from './settings.ts';

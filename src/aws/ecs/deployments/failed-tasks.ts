@@ -1,4 +1,4 @@
-import { addMs, MINUTE_MS } from '../../../base/common/index.ts';
+import { addMs, type EpochMs, MINUTE_MS } from '../../../base/common/index.ts';
 import { noteFixedWait } from '../../../base/events/index.ts';
 import { recordEcsAssumption } from '../context.ts';
 import { serviceMessages } from '../messages.ts';
@@ -42,7 +42,8 @@ export function recordFailedTask(
   // On AWS, the count stays at the threshold of the circuit breaker (ECS rule 10.32).
   const isDecided = deployment.tripsAtMs !== undefined || deployment.endedBy === 'breaker';
   if (rules.breakerLag === null || !isDecided) deployment.failedTasks += 1;
-  deployment.alikeFailures = extendFailureStreak(context, service, deployment, task);
+  if (!isExcused(service, task))
+    deployment.alikeFailures = extendFailureStreak(context, service, deployment, task);
   if (service.status !== 'ACTIVE' || !isMaintained(service, deployment)) return;
   deployment.failingSinceMs ??= context.nowMs;
   const backoff: BackoffStep =
@@ -141,7 +142,8 @@ export function concludeFailures(
 ): void {
   const deployment = service.deployments.find(({ id }) => id === task.deployment);
   if (deployment?.rolloutState !== 'IN_PROGRESS' || !isMaintained(service, deployment)) return;
-  if (service.status !== 'ACTIVE' || deployment.counts.counting > 0) return;
+  if (service.status !== 'ACTIVE' || deployment.counts.counting > 0 || isExcused(service, task))
+    return;
   deployment.alikeFailures = { ...deployment.alikeFailures, isConclusive: true };
   recordEcsAssumption(
     context,
@@ -150,6 +152,10 @@ export function concludeFailures(
   if (!isCircuitBreakerActive(service, deployment)) return;
   failDeployment(context, service, deployment, 'breaker');
   scheduleVisit(context, service, 0);
+}
+
+function isExcused({ excusedUntilMs = -1 as EpochMs }: ServiceState, task: TaskState): boolean {
+  return task.createdAtMs <= excusedUntilMs;
 }
 
 /** Concurrent tasks form one round, because a missing dependency may exist by the next round. */

@@ -162,5 +162,6 @@ function omitKnown(findings: readonly Finding[], known: readonly Finding[]): rea
 function toWarning({ remedies, cause, ...finding }: Finding, prefix: string): Finding {
   // No task fails during the command, so the times mean nothing.
   const evidence = finding.evidence.map((item) => ({ ...item, atMs: null }));
-  return { ...finding, evidence, severity: 'warning', title: `${prefix}: ${finding.title}` };
+  const facts = { ...finding.facts, isAboutNextTask: true } as const;
+  return { ...finding, facts, evidence, severity: 'warning', title: `${prefix}: ${finding.title}` };
 }

@@ -8,7 +8,7 @@ import {
   isErrorFinding,
 } from '../../../base/findings/index.ts';
 import { listStackTree } from '../../../cloudformation/engine/index.ts';
-import { getStackSettings } from '../../../runtime/world/index.ts';
+import { getStackSettings, isAbsentOnAws } from '../../../runtime/world/index.ts';
 import type { StackReport } from '../../documents/result-document.ts';
 import { toStackFinding } from '../../outcomes/findings.ts';
 import type { StackOutcome } from '../../outcomes/stack-outcome.ts';
@@ -46,7 +46,7 @@ export function markFirstCreation(
       : ' To check an existing stack, add --base with its deployed version.';
   return reports.map((report: StackReport & Partial<Pick<StackOutcome, 'settings'>>) => {
     const { forcedDeployments = [] } = report.result;
-    const operation = report.settings?.provisional ? 'CREATE' : report.result.operation;
+    const operation = isAbsentOnAws(report.settings) ? 'CREATE' : report.result.operation;
     // A new build leaves the template as it is, so the review of the stack repeats its creation.
     if (operation === 'UPDATE' && forcedDeployments.length > 0 && report.result.changes === 0) {
       const isPast = (one: Finding): boolean => !isErrorFinding(one) && !!findCreationFault(one);

@@ -14,14 +14,13 @@ import { canWaive, relaxCreationFaults } from '../../../deploy/pipeline/policy/f
 import { lintPlannedStack } from '../../../deploy/planning/check-request.ts';
 import type { StackPlan } from '../../../deploy/planning/plan-deploy.ts';
 import { type DeployContext, resolveSettings } from '../../../deploy/planning/plan-stacks.ts';
-import { addPredictions } from '../../../deploy/prediction/predict.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { isSidecarName } from '../../../input/discovery/index.ts';
 import { hasPendingToken, isInventedImage } from '../../../input/language/index.ts';
 import { requireBackend } from '../../../runtime/backends/backends.ts';
 import { classifyPullError } from '../../../runtime/containers/index.ts';
 import { createEcsContext } from '../../../runtime/world/index.ts';
-import { predictWithoutContainers, type Rehearsal, rehearse } from './rehearse.ts';
+import { type Rehearsal, rehearse } from './rehearse.ts';
 
 export interface MissingImage {
   readonly source: ContainerPlan;
@@ -82,7 +81,7 @@ export async function reportMissingImages(
   const rehearsal = await rehearse(context, targets, { disableRollback: true });
   if (rehearsal === undefined || hasOwnFault(rehearsal)) return [];
   const findings = diagnoseMissingImages(context, rehearsal, missing);
-  const reports = plans.flatMap((plan) => {
+  return plans.flatMap((plan) => {
     const { stackName } = plan.target;
     const own = findings.filter((one) => one.stackName === stackName);
     const rehearsed = rehearsal.done.find(({ result }) => result.stackName === stackName);
@@ -95,7 +94,6 @@ export async function reportMissingImages(
     const { settings, assumptions } = relaxed;
     return { ...reportMissingImage(stackName, [...own, ...others]), settings, assumptions };
   });
-  return addOutcomeOnAws(context, targets, reports);
 }
 
 function diagnoseMissingImages(
@@ -134,17 +132,6 @@ function diagnoseMissingImages(
     } as const;
     return assignToTarget(isPlaceholder ? [absent, placeholder] : [absent], owner);
   });
-}
-
-/** Adds the outcome on AWS, where the images are assumed to exist and to start. */
-async function addOutcomeOnAws(
-  context: DeployContext,
-  targets: readonly StackTarget[],
-  reports: readonly StackReport[],
-): Promise<readonly StackReport[]> {
-  if (reports.length === 0 || !context.request.predict) return reports;
-  const predicted = await predictWithoutContainers(context, targets);
-  return predicted ? addPredictions(reports, predicted) : reports;
 }
 
 /** The deployment reports a fault that AWS has with any image, which outranks a local problem. */

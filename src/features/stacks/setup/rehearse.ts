@@ -17,8 +17,8 @@ import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { needsRecreation } from '../../../deploy/workspace/stored-parameters.ts';
 import { findOwningStack } from '../../../output/result/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
-import { isCreationError } from '../docker/provisional-stacks.ts';
-import { seedAndPlan } from '../plan-deployment.ts';
+import { assumeImagesWork, isCreationError, returnToAws } from '../aws-versions.ts';
+import { seedAndPlan } from '../seed-and-plan.ts';
 
 export interface Rehearsal {
   readonly world: World;
@@ -46,23 +46,25 @@ export async function rehearse(
   return done[0] && { world: done[0].world, stacks, done };
 }
 
-/** Predicts the outcome on AWS, where images are assumed to start. Undefined if a stack is rejected. */
+/** Predicts the outcome on AWS if every image works. Undefined if a stack is rejected. */
 export async function predictWithoutContainers(
   context: DeployContext,
-  targets: readonly StackTarget[],
+  requested: readonly StackTarget[],
 ): Promise<PredictedRun | undefined> {
-  const forked = forkContext(context, {});
+  const copy = forkContext(context, {});
+  const { tx, targets } = await returnToAws(copy, copy.tx, requested);
+  assumeImagesWork(tx, targets);
+  const forked = { ...copy, tx };
   const plan = seedAndPlan(forked, targets);
-  return 'rejection' in plan
-    ? undefined
-    : predictDeploy(forked, forked.tx, targets, 'aws', plan.all);
+  return 'rejection' in plan ? undefined : predictDeploy(forked, tx, targets, 'aws', plan.all);
 }
 
 function forkContext(context: DeployContext, options: Partial<ResolvedDeploy>): DeployContext {
-  const { tx, request } = context;
+  const { tx, request, defaultRuntime } = context;
+  const kind = defaultRuntime === 'simulation' ? undefined : defaultRuntime;
   return {
     ...context,
-    tx: forkAsSimulation(tx, tx, [], 'docker'),
+    tx: forkAsSimulation(tx, tx, [], kind),
     request: { ...omitProgress(request), ...options },
     defaultRuntime: 'simulation',
     inspectsOnlyFailures: true,

@@ -99,7 +99,7 @@ export async function proposeSetup(
   ];
   // A filler explains no crash if the previous version works with it.
   const hasWorked = result.stacks.some((stack) =>
-    stack.services.some((one) => hasReturned(one, stack)),
+    stack.services.some((one) => one.judgment === 'failing' && hasReturned(one)),
   );
   const preStart = findFailedPreStart(context, sinceMs);
   // A `preStart` also fails on a wrong address, or without its server.

@@ -65,10 +65,9 @@ function renderRunProblems(result: ResultDocument, page: RenderContext): readonl
     const { repeated, ...whole } = finding;
     if (finding.severity === 'note')
       return repeated || finding.code === 'CAPABILITIES-MISSING' ? [] : finding;
-    // What fails the command keeps its help.
-    return finding.severity === 'error' ||
-      result.verdict === 'undetermined' ||
-      isFailingWarning(finding, result)
+    // A warning that fails the command keeps its help.
+    return finding.severity === 'warning' &&
+      (result.verdict === 'undetermined' || isFailingWarning(finding, result))
       ? whole
       : finding;
   });

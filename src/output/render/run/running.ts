@@ -75,7 +75,7 @@ function listServiceRows(stack: StackResult, { paint }: RenderContext): readonly
     ...appRunnerServices.map((one) =>
       toRow(
         listConstructNames(resources).get(one.logicalId) ?? one.logicalId,
-        `${pluralize(one.workingCount ?? one.healthyInstances, 'healthy instance')}${one.operations[0]?.status === 'ROLLBACK_SUCCEEDED' || hasReturned(one, stack) ? ', previous version' : ''}`,
+        `${pluralize(one.workingCount ?? one.healthyInstances, 'healthy instance')}${one.operations[0]?.status === 'ROLLBACK_SUCCEEDED' || hasReturned(one) ? ', previous version' : ''}`,
         one,
         '',
       ),
@@ -87,8 +87,7 @@ function describeTasks(service: ServiceResult, stack: StackResult): string {
   const { judgment, workingCount = 0, runningCount, desiredCount } = service;
   // Without a judgment, the counts date from before the rollback.
   if (judgment === undefined && stack.status?.includes('ROLLBACK')) return 'rolled back';
-  if (hasReturned(service, stack))
-    return `${workingCount} of ${desiredCount} running, previous version`;
+  if (hasReturned(service)) return `${workingCount} of ${desiredCount} running, previous version`;
   return judgment === 'failing' || judgment === 'undetermined'
     ? `${workingCount} of ${desiredCount} working`
     : `${runningCount} of ${desiredCount} running`;

@@ -39,6 +39,7 @@ export function renderRunVerdict(
   const others = failed.filter((one) => one !== subject);
   const sentences = [
     ...describeSkippedStacks(result).map(({ stackName, why }) => `SKIPPED  ${stackName}  ${why}`),
+    describeUpdates(roots),
     ...others.map((one) => `Stack ${one.stackName}: ${formatCombinedVerdict(one)}`),
     worst && !worst.forcedDeployments && explainVerdict(worst, result),
     worst ? describeOutcomeOnAws(worst) : describeSuccessOnAws(roots, result),
@@ -55,9 +56,18 @@ export function renderRunVerdict(
   ];
 }
 
+/** The last line names at most one stack. */
+function describeUpdates(roots: readonly StackResult[]): string | undefined {
+  const updated = roots
+    .filter(({ duration, status }) => duration !== null && status === 'UPDATE_COMPLETE')
+    .map(({ stackName, changes }) => `${stackName} (${pluralize(changes, 'change')})`);
+  return roots.length > 1 && updated[0] ? `Updated ${updated.join(', ')}` : undefined;
+}
+
 function summarizeRun(stack: StackResult, result: ResultDocument): string {
   const { services, appRunnerServices = [], verdict } = stack;
-  if ([...services, ...appRunnerServices].some((one) => hasReturned(one, stack)))
+  const returned = [...services, ...appRunnerServices].filter(hasReturned);
+  if (returned.some(({ judgment }) => judgment === 'failing'))
     return 'The new version failed, and the previous one still serves';
   if (verdict === 'stable' && summarizeFirstCreation(result.stacks, result).length > 0)
     return 'It runs here, but AWS would not create it';

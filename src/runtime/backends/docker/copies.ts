@@ -51,5 +51,6 @@ function detachWorld(world: World): void {
     delete state.sites;
     delete state.testServers;
     delete state.watchResults;
+    delete state.crashes;
   }
 }

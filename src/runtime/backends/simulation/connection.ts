@@ -95,7 +95,7 @@ export function createSimulationContext(
         : findTaskStartFailure(ecs, task),
     findLockError: (task: TaskId, container: string) => findLockError(ecs.state, task, container),
     isImageUnpushed: (service: ServiceArn, image: string) =>
-      world.seen === undefined && isImageUnpushed(world, ecs, service, image),
+      isImageUnpushed(world, ecs, service, image),
     listConnections: (task: TaskId) =>
       findInstanceConnections(account.apprunner, ecs, task) ?? findTaskConnections(ecs, task),
   });

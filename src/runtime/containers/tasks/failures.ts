@@ -1,8 +1,9 @@
 // Records the tasks of services that fail, and removes the proof of their version.
 
 import { type EpochMs, SECOND_MS } from '../../../base/common/index.ts';
-import type { ContainerExit, ContainerRuntimeState, ContainerTask } from '../state.ts';
+import type { ContainerExit, ContainerRuntimeState, ContainerTask, Crash } from '../state.ts';
 import { getExtraTimeMs } from '../state.ts';
+import { identifyVersion } from '../task-plan.ts';
 
 /** What ended a task, or one of its essential containers. */
 export type FailureCause =
@@ -48,9 +49,30 @@ export function recordFailure(
   const ranMs = (exit?.ranMs ?? nowMs - (startedAtMs ?? nowMs)) - getExtraTimeMs(task);
   const isOnPurpose = exit?.exitCode === 0 && ranMs >= SETTLED_MS;
   if (!isOnPurpose) removeProof(state, task);
+  if (cause.kind === 'exit') recordCrash(state, task, cause.container, { ...cause.exit, ranMs });
   const { attemptAtMs = 0 as EpochMs } = task;
   if (!task.wasFoundStopped)
     onFailure?.({ ...cause, task, attemptAtMs, atMs: nowMs, ranMs, isOnPurpose });
+}
+
+/** Remembers at what age a version has crashed, so that the next watch outlasts it. */
+export function recordCrash(
+  state: ContainerRuntimeState,
+  task: ContainerTask,
+  container: string,
+  exit: ContainerExit,
+): void {
+  const { spec, wasFoundStopped } = task;
+  if (spec.owner === null || isDeliberateExit(exit) || exit.isPreStart) return;
+  const { exitCode, outOfMemory, logTail, ranMs = 0 } = exit;
+  const crash: Crash = {
+    ...identifyVersion(task),
+    container,
+    exit: { exitCode, outOfMemory, logTail },
+    ranMs,
+    ...(wasFoundStopped && { isMissed: true }),
+  };
+  state.crashes = { ...state.crashes, [spec.owner]: crash };
 }
 
 export function removeProof(

@@ -19,7 +19,7 @@ import {
   getContainerState,
   toTaskContainerViews,
 } from './container-views.ts';
-import { isDeliberateExit, recordFailure, removeProof } from './failures.ts';
+import { isDeliberateExit, recordCrash, recordFailure, removeProof } from './failures.ts';
 import { countInterruptedRounds } from './interruptions.ts';
 import { listSurroundingsAssumptions } from './surroundings.ts';
 
@@ -192,8 +192,9 @@ export function completeTaskShutdown(
     recordExit(task, name, exit);
     // `stop` ends a task without looking at it first.
     const hasCrashed = exit.hadExited && !isDeliberateExit(exit);
-    if (hasCrashed && getContainerDefinition(task, name).essential)
-      removeProof(context.state, task);
+    if (!hasCrashed || !getContainerDefinition(task, name).essential) continue;
+    removeProof(context.state, task);
+    if (task.because?.kind === 'interrupted') recordCrash(context.state, task, name, exit);
   }
   for (const container of Object.values(task.containers)) container.status = 'stopped';
   const id = task.spec.task;

@@ -121,8 +121,13 @@ async function startContainer(
   const network = spec.usesHostNetwork ? 'host' : await host.ensureNetwork();
   const revision = `${spec.image} ${spec.revision}`;
   const existing = await inspectContainer(daemon, name);
+  // A paused container does not answer. One with data goes on, because it could not save it.
+  const hasData = Object.keys(spec.volumes ?? {}).length > 0;
+  if (existing?.isPaused && hasData) await daemon.docker.getContainer(name).unpause();
+  const isFrozen = existing?.isPaused === true && !hasData;
   // A stopped container may lack its files, if the command that created it was killed.
-  const isNew = existing?.isRunning !== true || existing.labels[LABEL.revision] !== revision;
+  const isNew =
+    existing?.isRunning !== true || isFrozen || existing.labels[LABEL.revision] !== revision;
   if (isNew) {
     await pullIfMissing(context, spec.image, host.closing);
     if (existing !== undefined) {

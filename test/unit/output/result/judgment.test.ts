@@ -224,3 +224,31 @@ describe('the exit code', () => {
     assert.equal(getExitCode(applyFailurePolicy(predicted, STRICT)), 3);
   });
 });
+
+describe('the judgment of a service', () => {
+  const run = (judgment: string, fields: Partial<ResultDocument> = {}, options = {}) => {
+    const services = [{ logicalId: 'Web', judgment }];
+    const result = judge([stack('a', 'stable', { services })], [], fields);
+    return getExitCode(applyFailurePolicy(result, options));
+  };
+
+  test('decides the exit code if no finding is left', () => {
+    assert.deepEqual(
+      ['working', 'idle', 'undetermined', 'failing'].map((one) => run(one)),
+      [0, 0, 5, 6],
+    );
+  });
+
+  test('does not overrule what the user has waived', () => {
+    const outage = {
+      code: 'CONTAINER-EXITED',
+      stackName: 'a',
+      logicalId: 'Web',
+      keepsFailing: true,
+    };
+    assert.equal(run('failing', { suppressed: [outage] }), 0);
+    assert.equal(run('failing', suppress('DATA-LOSS')), 6);
+    assert.equal(run('failing', {}, { failOn: 'error' }), 0);
+    assert.equal(run('undetermined', suppress('START-NOT-CHECKED')), 0);
+  });
+});
