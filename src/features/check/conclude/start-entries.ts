@@ -17,7 +17,7 @@ import {
   hasStarted,
   isProven,
   type TriedService,
-} from '../simulate/checked-service.ts';
+} from '../simulate/starts/checked-service.ts';
 
 export type StartEntry = ChecklistEntry & {
   /** Set if the service started apart from its deployment. */

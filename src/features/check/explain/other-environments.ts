@@ -22,7 +22,7 @@ import { deployEphemeral, deployOnce } from '../../stacks/index.ts';
 import type { LoadedProject } from '../load/load-project.ts';
 import { type Environment, openEnvironments } from '../open/open-environments.ts';
 import type { StackGroup } from '../open/stack-groups.ts';
-import { reuseOutcomes, type SimulationInputs } from '../simulate/reuse-outcomes.ts';
+import { reuseOutcomes, type SimulationInputs } from '../simulate/reuse/reuse-outcomes.ts';
 
 /** Warnings that a fix must not cause. `VALUE-INVENTED` stands for an error. */
 const HARMFUL: readonly string[] = [

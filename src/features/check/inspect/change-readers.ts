@@ -11,7 +11,7 @@ import { findRootStack } from '../../../output/result/index.ts';
 import { listNestedPath } from '../../stacks/index.ts';
 import { readsFiles } from '../select/environment-inputs.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
-import type { CheckedService } from '../simulate/checked-service.ts';
+import type { CheckedService } from '../simulate/starts/checked-service.ts';
 
 /** A stack that has a changed file among its inputs. */
 export type ChangeReader =

@@ -10,7 +10,7 @@ import {
   isNewFault,
   type ResultDocument,
 } from '../../../output/result/index.ts';
-import { runGroup } from '../simulate/run-group.ts';
+import { runGroup } from '../simulate/update/run-group.ts';
 import { type FindingSource, INTERRUPTED, type Report } from './source.ts';
 
 /** Reports the new faults that the files show in the stacks whose update stopped in the account. */

@@ -5,7 +5,7 @@ import { omitProgress } from '../../../deploy/requests/index.ts';
 import { type FindingResult, findOwningStack } from '../../../output/result/index.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import { restoreDefaults } from '../open/stand-in-defaults.ts';
-import { createGroupDeployer, runGroup } from '../simulate/run-group.ts';
+import { createGroupDeployer, runGroup } from '../simulate/update/run-group.ts';
 import { type FindingSource, INTERRUPTED, type Report } from './source.ts';
 
 /** Warns of the errors that a stack has if it keeps a default for which the project states no other value. */

@@ -1,6 +1,6 @@
 // Reports the affected services that did not start in Docker, or only with a problem.
 
-import { isExcused } from '../simulate/checked-service.ts';
+import { isExcused } from '../simulate/starts/checked-service.ts';
 import type { FindingSource, Report } from './source.ts';
 
 export const reportStarts: FindingSource = async ({ all }) => {

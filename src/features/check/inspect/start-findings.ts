@@ -25,8 +25,8 @@ import {
   isProven,
   runsStockImage,
   type TriedService,
-} from '../simulate/checked-service.ts';
-import { findOutageLine } from '../simulate/judge-start.ts';
+} from '../simulate/starts/checked-service.ts';
+import { findOutageLine } from '../simulate/starts/judge-start.ts';
 import { suggestStartRemedy } from './start-remedy.ts';
 
 type Evidence = FindingResult['evidence'];

@@ -2,7 +2,7 @@
 
 import { getStartFailure } from '../../../deploy/requests/index.ts';
 import { describeUncheckedStart, showsProgramFault } from '../../../runtime/containers/index.ts';
-import type { TriedService } from '../simulate/checked-service.ts';
+import type { TriedService } from '../simulate/starts/checked-service.ts';
 
 export function suggestStartRemedy({ start, judgment, affected }: TriedService): string {
   const { obstacle, doubts, findings, service } = start;

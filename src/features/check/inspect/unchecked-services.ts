@@ -1,7 +1,7 @@
 import { isContainerServiceType, isGuess, toInputKey } from '../../../base/common/index.ts';
 import { type Finding, toFindingTarget } from '../../../base/findings/index.ts';
 import { toFindingResult } from '../../../output/result/index.ts';
-import { type AbsentService, listAbsentServices } from '../simulate/absent-services.ts';
+import { type AbsentService, listAbsentServices } from '../simulate/results/absent-services.ts';
 import { describeSetting } from './annotations/missing-values.ts';
 import type { FindingSource } from './source.ts';
 

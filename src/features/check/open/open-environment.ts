@@ -15,7 +15,7 @@ import { changesNoInput } from '../load/changes-no-input.ts';
 import type { Command } from '../load/command.ts';
 import { toDeployRequest } from '../load/deploy-request.ts';
 import { describeOmission, omitFailedApps } from '../select/further-apps.ts';
-import { omitGuessedLinks } from '../simulate/guessed-links.ts';
+import { omitGuessedLinks } from '../simulate/deployed/guessed-links.ts';
 import {
   type MatchedPart,
   matchDeployedStacks,

@@ -8,7 +8,7 @@ import {
   type FindingResult,
   type ResultDocument,
 } from '../../../output/result/index.ts';
-import type { CheckedService } from '../simulate/checked-service.ts';
+import type { CheckedService } from '../simulate/starts/checked-service.ts';
 import type { StackGroup } from './stack-groups.ts';
 
 const ASSEMBLY_ROUTE =

@@ -13,17 +13,17 @@ import type { StackGroup } from '../open/stack-groups.ts';
 import { type PartialResult, reportUnchanged } from '../open/unchecked.ts';
 import type { StackFilter } from '../select/changed-stacks.ts';
 import { describeAssembly } from '../select/environment-inputs.ts';
+import { runAsDeployed } from './deployed/run-as-deployed.ts';
+import { describeUnusedStacks, keepEdited } from './deployed/unused-stacks.ts';
 import {
   type AbsentService,
   describeAbsentServices,
   listAbsentServices,
-} from './absent-services.ts';
-import { omitBorrowedStacks } from './borrowed-stacks.ts';
-import { runAsDeployed } from './run-as-deployed.ts';
+} from './results/absent-services.ts';
+import { omitBorrowedStacks } from './results/borrowed-stacks.ts';
 import { type LocalInputs, type Route, selectRoute } from './select-route.ts';
-import type { StartedOutcome } from './start-services.ts';
-import { describeUnusedStacks, keepEdited } from './unused-stacks.ts';
-import type { GroupUpdater } from './update-group.ts';
+import type { StartedOutcome } from './starts/start-services.ts';
+import type { GroupUpdater } from './update/update-group.ts';
 
 /** What a trial needs to repeat the comparison of one environment with its base. */
 export interface Comparison extends Pick<GroupUpdater, 'update' | 'updateFromFiles'> {

@@ -4,10 +4,10 @@ import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
 import { toCheckedProject } from '../open/local-project.ts';
 import type { OpenedEnvironment, RunMode } from '../open/open-environment.ts';
-import { createAncestors } from './ancestors.ts';
-import { createGroupDeployer, type GroupDeployer } from './run-group.ts';
-import type { GroupStarter } from './start-services.ts';
-import { type Change, createGroupUpdater, type GroupUpdater } from './update-group.ts';
+import { createAncestors } from './history/ancestors.ts';
+import type { GroupStarter } from './starts/start-services.ts';
+import { createGroupDeployer, type GroupDeployer } from './update/run-group.ts';
+import { type Change, createGroupUpdater, type GroupUpdater } from './update/update-group.ts';
 
 export type LocalInputs = Parameters<typeof createGroupDeployer>[2];
 
@@ -35,10 +35,13 @@ export async function selectRoute(opened: OpenedEnvironment, inputs: LocalInputs
     const local = isDocker ? toCheckedProject(opened) : undefined;
     const deploy = createGroupDeployer(workspace, shared, { ...inputs, scenario }, local);
     if (!isDocker) return { deploy };
-    return { deploy, start: (await import('./start-services.ts')).createGroupStarter(opened) };
+    return {
+      deploy,
+      start: (await import('./starts/start-services.ts')).createGroupStarter(opened),
+    };
   }
   if (!isDocker) return routeUpdate(opened, mode, shared, inputs);
-  const { prepareSimulation, createGroupStarter } = await import('./start-services.ts');
+  const { prepareSimulation, createGroupStarter } = await import('./starts/start-services.ts');
   const simulated = await prepareSimulation(workspace, shared);
   const route = await routeUpdate(opened, mode, simulated ?? shared, inputs);
   // Without a daemon, the change is rejected as it is without a base, which is not at fault.
@@ -64,7 +67,9 @@ async function routeUpdate(
     const updater = await createGroupUpdater(workspace, options, inputs, change);
     return { deploy: updater.deploy, createOpener: updater.createOpener, updater, change };
   }
-  const { createAccountUpdater, createDeployedUpdater } = await import('./update-account.ts');
+  const { createAccountUpdater, createDeployedUpdater } = await import(
+    './update/update-account.ts'
+  );
   const change = mode.base && toChange(mode.base);
   const updater = change
     ? await createAccountUpdater(workspace, options, mode.facts, change)

@@ -12,7 +12,7 @@ import {
   toFindingResult,
 } from '../../../../output/result/index.ts';
 import type { CheckedEnvironment } from '../../simulate/check-environment.ts';
-import { type CheckedService, hasStarted } from '../../simulate/checked-service.ts';
+import { type CheckedService, hasStarted } from '../../simulate/starts/checked-service.ts';
 import type { Report } from '../source.ts';
 import { formatCommand, VARIABLE } from './names.ts';
 import type { NewDependency } from './new-dependencies.ts';

@@ -18,7 +18,7 @@ import {
   checkEnvironment,
 } from '../../simulate/check-environment.ts';
 import { markRun } from '../../simulate/results/mark-run.ts';
-import { createGroupDeployer, runGroup } from '../../simulate/run-group.ts';
+import { createGroupDeployer, runGroup } from '../../simulate/update/run-group.ts';
 import { INTERRUPTED, type Report, type SimulatedProject } from '../source.ts';
 import { planGuessedLinks } from './guessed-links.ts';
 import { planNewDefaults } from './new-defaults.ts';

@@ -18,7 +18,7 @@ import {
   isProven,
   runsStockImage,
   type TriedService,
-} from '../checked-service.ts';
+} from '../starts/checked-service.ts';
 import { listFailedStacks } from '../starts/select-starts.ts';
 
 /**

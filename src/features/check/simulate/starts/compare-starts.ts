@@ -11,11 +11,11 @@ import {
 import { omitGivenImages } from '../../../../deploy/targets/base-images.ts';
 import { listUsedStandIns } from '../../../../runtime/containers/index.ts';
 import type { OpenedEnvironment } from '../../open/open-environment.ts';
-import { type CheckedService, isExcused } from '../checked-service.ts';
-import { judgeStart } from '../judge-start.ts';
-import { isUsableControl, useRunningImages } from '../running-images.ts';
+import { type CheckedService, isExcused } from './checked-service.ts';
 import { createEarlyControl, type DoubtedStart } from './early-control.ts';
+import { judgeStart } from './judge-start.ts';
 import { findStart, isSameService, observeOnce, type StartVersion } from './observer.ts';
+import { isUsableControl, useRunningImages } from './running-images.ts';
 import type { StartSelection } from './select-starts.ts';
 
 export interface ComparedStarts extends Omit<ObservedStarts, 'starts'> {

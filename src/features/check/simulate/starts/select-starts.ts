@@ -13,8 +13,8 @@ import {
   type ServiceVersion,
   type ServiceVersions,
 } from '../../select/service-versions.ts';
-import type { StartOccasion, TriedService } from '../checked-service.ts';
-import type { UpdatedStacks } from '../update-group.ts';
+import type { UpdatedStacks } from '../update/update-group.ts';
+import type { StartOccasion, TriedService } from './checked-service.ts';
 
 /** The starts of stacks that share an account. */
 export interface StartSelection extends UpdatedStacks {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { StartFailure } from '../../../../../src/deploy/requests/index.ts';
-import { judgeStart } from '../../../../../src/features/check/simulate/judge-start.ts';
+import { judgeStart } from '../../../../../src/features/check/simulate/starts/judge-start.ts';
 import type { TaskStandIn } from '../../../../../src/runtime/containers/index.ts';
 import { createChooser } from '../../../../support/generated-project.ts';
 import { listSeeds } from '../../../../support/seeds.ts';

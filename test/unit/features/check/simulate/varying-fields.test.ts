@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isSameFailure } from '../../../../../src/features/check/simulate/same-failure.ts';
+import { isSameFailure } from '../../../../../src/features/check/simulate/starts/same-failure.ts';
 import { createChooser } from '../../../../support/generated-project.ts';
 import { listSeeds } from '../../../../support/seeds.ts';
 

@@ -1,20 +1,28 @@
 // Updates the stacks of an account. The account says what is deployed, and a base says what is new.
 
-import { type Outcome, omitProgress, type ResolvedDeploy } from '../../../deploy/requests/index.ts';
-import { getObservedCalls, isBase, toBasePurpose } from '../../../deploy/requests/purpose.ts';
-import { omitGivenImages } from '../../../deploy/targets/base-images.ts';
-import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import type { Workspace } from '../../../deploy/workspace/workspace.ts';
-import type { AgreementCheck } from '../../../input/discovery/index.ts';
-import type { Scenario } from '../../../input/scenario/index.ts';
-import type { ResultDocument } from '../../../output/result/index.ts';
-import { type Deploy, deployEphemeral, deployOnce, deployOnFacts } from '../../stacks/index.ts';
-import { type BaseRevision, listVersionDirectories } from '../load/base-revision.ts';
-import { openAccountBase, preferDeployedImages } from '../open/account-base.ts';
-import { addHarmlessValues, openDeployedControl, toLocalScenario } from '../open/local-inputs.ts';
-import type { GroupBase } from '../open/open-base.ts';
-import type { StackGroup } from '../open/stack-groups.ts';
-import { isOldWarning, markAccountUpdate, markSourceWarnings } from './results/mark-run.ts';
+import {
+  type Outcome,
+  omitProgress,
+  type ResolvedDeploy,
+} from '../../../../deploy/requests/index.ts';
+import { getObservedCalls, isBase, toBasePurpose } from '../../../../deploy/requests/purpose.ts';
+import { omitGivenImages } from '../../../../deploy/targets/base-images.ts';
+import type { StackTarget } from '../../../../deploy/targets/targets.ts';
+import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
+import type { AgreementCheck } from '../../../../input/discovery/index.ts';
+import type { Scenario } from '../../../../input/scenario/index.ts';
+import type { ResultDocument } from '../../../../output/result/index.ts';
+import { type Deploy, deployEphemeral, deployOnce, deployOnFacts } from '../../../stacks/index.ts';
+import { type BaseRevision, listVersionDirectories } from '../../load/base-revision.ts';
+import { openAccountBase, preferDeployedImages } from '../../open/account-base.ts';
+import {
+  addHarmlessValues,
+  openDeployedControl,
+  toLocalScenario,
+} from '../../open/local-inputs.ts';
+import type { GroupBase } from '../../open/open-base.ts';
+import type { StackGroup } from '../../open/stack-groups.ts';
+import { isOldWarning, markAccountUpdate, markSourceWarnings } from '../results/mark-run.ts';
 import { runGroup } from './run-group.ts';
 import {
   type Change,

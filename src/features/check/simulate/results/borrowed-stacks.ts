@@ -1,6 +1,6 @@
-import type { StackResult } from '../../../output/result/index.ts';
-import { omitStacks } from '../../stacks/index.ts';
-import type { PartialResult } from '../open/unchecked.ts';
+import type { StackResult } from '../../../../output/result/index.ts';
+import { omitStacks } from '../../../stacks/index.ts';
+import type { PartialResult } from '../../open/unchecked.ts';
 
 /** Reports a stack that several accounts need only once, unless it ends differently in another. */
 export function omitBorrowedStacks(parts: readonly PartialResult[]): readonly PartialResult[] {

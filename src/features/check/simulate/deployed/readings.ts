@@ -1,15 +1,15 @@
 // A conflict between stacks is certain only if it occurs in every reading of the project that fits its files.
 
-import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
-import { findRootName } from '../../../deploy/planning/placeholder-survey.ts';
-import { readFootprint } from '../../../deploy/planning/stack-footprint.ts';
-import { isSameStack } from '../../../deploy/targets/base-targets.ts';
+import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
+import { findRootName } from '../../../../deploy/planning/placeholder-survey.ts';
+import { readFootprint } from '../../../../deploy/planning/stack-footprint.ts';
+import { isSameStack } from '../../../../deploy/targets/base-targets.ts';
 import {
   findEarlierCommand,
   isListedBefore,
   type ProjectStack,
-} from '../../../input/discovery/index.ts';
-import { listNames, listWithDependencies } from '../../stacks/index.ts';
+} from '../../../../input/discovery/index.ts';
+import { listNames, listWithDependencies } from '../../../stacks/index.ts';
 import type { GroupContext } from './attached-faults.ts';
 import { addDependencies, type GroupRun, isInterrupted } from './guessed-links.ts';
 import { tryOmissions, warnOfNeededStacks } from './omitted-stacks.ts';

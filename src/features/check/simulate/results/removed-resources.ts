@@ -1,5 +1,5 @@
-import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
-import type { Outcome } from '../../../deploy/requests/index.ts';
+import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
+import type { Outcome } from '../../../../deploy/requests/index.ts';
 
 /** A removed resource has no line, so reports point to the top of the template that lost it. */
 export function locateRemovedResources(outcome: Outcome, head: readonly LinkedTarget[]): Outcome {

@@ -1,11 +1,11 @@
 // Runs one reading of a project, and lists what is wrong with it.
 
-import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
-import { findRootName } from '../../../deploy/planning/placeholder-survey.ts';
-import type { FindingResult } from '../../../output/result/index.ts';
+import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
+import { findRootName } from '../../../../deploy/planning/placeholder-survey.ts';
+import type { FindingResult } from '../../../../output/result/index.ts';
+import { runGroup } from '../update/run-group.ts';
 import { type GroupContext, isolateAttachedFaults } from './attached-faults.ts';
 import type { GroupRun } from './guessed-links.ts';
-import { runGroup } from './run-group.ts';
 
 export type Stacks = readonly LinkedTarget[];
 

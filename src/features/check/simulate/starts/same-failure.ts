@@ -1,8 +1,8 @@
 // Says whether two starts failed in the same way.
 
-import { SIGKILL_EXIT_CODE } from '../../../aws/task-runtime/index.ts';
-import { findErrorLines } from '../../../base/common/index.ts';
-import type { StartFailure } from '../../../deploy/requests/index.ts';
+import { SIGKILL_EXIT_CODE } from '../../../../aws/task-runtime/index.ts';
+import { findErrorLines } from '../../../../base/common/index.ts';
+import type { StartFailure } from '../../../../deploy/requests/index.ts';
 import { listVaryingFields, omitFields } from './varying-fields.ts';
 
 const ERROR_WORD =

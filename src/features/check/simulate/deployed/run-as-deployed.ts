@@ -1,17 +1,17 @@
 // Runs a group, and corrects the guesses of discovery that its result contradicts.
 
-import { memoize } from '../../../base/common/index.ts';
-import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
-import { isStated, type ParsedStack } from '../../../input/discovery/index.ts';
-import type { OpenedEnvironment } from '../open/open-environment.ts';
-import type { StackGroup } from '../open/stack-groups.ts';
-import { readsFiles } from '../select/environment-inputs.ts';
+import { memoize } from '../../../../base/common/index.ts';
+import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
+import { isStated, type ParsedStack } from '../../../../input/discovery/index.ts';
+import type { OpenedEnvironment } from '../../open/open-environment.ts';
+import type { StackGroup } from '../../open/stack-groups.ts';
+import { readsFiles } from '../../select/environment-inputs.ts';
+import type { OpenUpdate } from '../history/earlier-base.ts';
+import type { Route } from '../select-route.ts';
+import { type GroupDeployer, runGroup } from '../update/run-group.ts';
 import type { GroupContext } from './attached-faults.ts';
-import type { OpenUpdate } from './earlier-base.ts';
 import { type GroupRun, isInterrupted, runWithGuesses } from './guessed-links.ts';
 import type { Stacks } from './reading-runs.ts';
-import { type GroupDeployer, runGroup } from './run-group.ts';
-import type { Route } from './select-route.ts';
 
 /**
  * Replays earlier commits once, for the reading that suits the base. If they show that other versions
@@ -65,7 +65,7 @@ async function chooseReading(
   const [{ isolateAttachedFaults }, { tryOtherReadings }, { readFootprint }] = await Promise.all([
     import('./attached-faults.ts'),
     import('./readings.ts'),
-    import('../../../deploy/planning/stack-footprint.ts'),
+    import('../../../../deploy/planning/stack-footprint.ts'),
   ]);
   const before = base && updater?.getBaseStacks(group);
   const describe = (stack: LinkedTarget): string =>

@@ -14,7 +14,12 @@
 // a nested template changes, a dependency ends differently or a fix reaches further stacks. An
 // assumption that names nothing of its stack can remain until then.
 
-import { computeDigest, copyJson, type JsonValue, type Note } from '../../../base/common/index.ts';
+import {
+  computeDigest,
+  copyJson,
+  type JsonValue,
+  type Note,
+} from '../../../../base/common/index.ts';
 import {
   addCached,
   findCached,
@@ -23,12 +28,12 @@ import {
   type ReadLog,
   recordReads,
   throwIfAborted,
-} from '../../../base/host/index.ts';
-import { getWallSeconds } from '../../../deploy/documents/result-document.ts';
-import type { CheckRequest, Outcome, ResolvedDeploy } from '../../../deploy/requests/index.ts';
-import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import type { Scenario } from '../../../input/scenario/index.ts';
-import { identifySimulation } from '../../stacks/index.ts';
+} from '../../../../base/host/index.ts';
+import { getWallSeconds } from '../../../../deploy/documents/result-document.ts';
+import type { CheckRequest, Outcome, ResolvedDeploy } from '../../../../deploy/requests/index.ts';
+import type { StackTarget } from '../../../../deploy/targets/targets.ts';
+import type { Scenario } from '../../../../input/scenario/index.ts';
+import { identifySimulation } from '../../../stacks/index.ts';
 
 export type ReusingRequest = ResolvedDeploy & Pick<CheckRequest, 'reusesStacks'>;
 

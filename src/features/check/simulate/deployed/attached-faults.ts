@@ -1,11 +1,11 @@
-import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
-import type { Outcome } from '../../../deploy/requests/outcomes.ts';
-import type { Project, ProjectFiles } from '../../../input/discovery/index.ts';
-import { type FindingResult, isNewError } from '../../../output/result/index.ts';
+import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
+import type { Outcome } from '../../../../deploy/requests/outcomes.ts';
+import type { Project, ProjectFiles } from '../../../../input/discovery/index.ts';
+import { type FindingResult, isNewError } from '../../../../output/result/index.ts';
+import { selectOutcomes } from '../results/select-outcomes.ts';
+import { type GroupDeployer, runGroup } from '../update/run-group.ts';
 import { keepAttachments } from './attachments-only.ts';
 import { type GroupRun, isInterrupted, listOwnFindings, listProblems } from './guessed-links.ts';
-import { selectOutcomes } from './results/select-outcomes.ts';
-import { type GroupDeployer, runGroup } from './run-group.ts';
 import { describeProblem } from './unused-stacks.ts';
 
 // Keeps an old fault in a stack that only adds to what a service uses from affecting that service.

@@ -1,12 +1,12 @@
 // Lets the images that a service runs on AWS be the control of a start.
 
-import { getAtPath, isGuess, toObject, toStringMap } from '../../../base/common/index.ts';
-import type { ServiceId, ServiceStart } from '../../../deploy/requests/index.ts';
-import { findDeployedStack } from '../../../deploy/targets/deployed-targets.ts';
-import type { GivenImage, StackTarget } from '../../../deploy/targets/targets.ts';
-import { UNKNOWN } from '../../../input/images/index.ts';
-import type { Scenario } from '../../../input/scenario/index.ts';
-import type { AffectedService } from '../select/affected-services.ts';
+import { getAtPath, isGuess, toObject, toStringMap } from '../../../../base/common/index.ts';
+import type { ServiceId, ServiceStart } from '../../../../deploy/requests/index.ts';
+import { findDeployedStack } from '../../../../deploy/targets/deployed-targets.ts';
+import type { GivenImage, StackTarget } from '../../../../deploy/targets/targets.ts';
+import { UNKNOWN } from '../../../../input/images/index.ts';
+import type { Scenario } from '../../../../input/scenario/index.ts';
+import type { AffectedService } from '../../select/affected-services.ts';
 import type { StartJudgment } from './judge-start.ts';
 
 /**

@@ -1,16 +1,16 @@
 // A stack that is invalid in the base, or whose update to it failed, is deployed as in an earlier commit.
 
-import { isGuess, UserError } from '../../../base/common/index.ts';
+import { isGuess, UserError } from '../../../../base/common/index.ts';
 import {
   createAncestorWarning,
   createBaseWarning,
   type InvalidBase,
   listFailedUpdates,
   selectInheritedFaults,
-} from '../../../deploy/pipeline/base-failure.ts';
-import { type BaseRun, isBaseNote } from '../../../deploy/pipeline/new-findings.ts';
-import type { Outcome } from '../../../deploy/requests/index.ts';
-import type { StackTarget } from '../../../deploy/targets/targets.ts';
+} from '../../../../deploy/pipeline/base-failure.ts';
+import { type BaseRun, isBaseNote } from '../../../../deploy/pipeline/new-findings.ts';
+import type { Outcome } from '../../../../deploy/requests/index.ts';
+import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 import {
   type FindingResult,
   findOwningStack,
@@ -18,15 +18,15 @@ import {
   isNewFault,
   isUpdateCost,
   type ResultDocument,
-} from '../../../output/result/index.ts';
+} from '../../../../output/result/index.ts';
 import {
   deployEachStack,
   listWithDependencies,
   omitInvalid,
   omitStacks,
-} from '../../stacks/index.ts';
-import type { BaseRevision } from '../load/base-revision.ts';
-import type { GroupBase } from '../open/open-base.ts';
+} from '../../../stacks/index.ts';
+import type { BaseRevision } from '../../load/base-revision.ts';
+import type { GroupBase } from '../../open/open-base.ts';
 import type { Ancestors } from './ancestors.ts';
 
 /** The versions of a group's stacks that are taken as deployed. */

@@ -12,33 +12,33 @@
 // A start replaces the service's controller and deployment configuration, so its account must be
 // discarded.
 
-import { UserError } from '../../../base/common/index.ts';
-import { chooseRuntime } from '../../../deploy/planning/choose-runtime.ts';
+import { UserError } from '../../../../base/common/index.ts';
+import { chooseRuntime } from '../../../../deploy/planning/choose-runtime.ts';
 import {
   formatServiceId,
   type Outcome,
   omitProgress,
   type ResolvedDeploy,
   type ServiceStart,
-} from '../../../deploy/requests/index.ts';
-import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import type { Workspace } from '../../../deploy/workspace/workspace.ts';
-import { lacksRuntime } from '../../stacks/index.ts';
-import { noteStep } from '../load/note-step.ts';
-import type { OpenedEnvironment } from '../open/open-environment.ts';
-import type { StackGroup } from '../open/stack-groups.ts';
-import { reportUnusable } from '../open/unchecked.ts';
+} from '../../../../deploy/requests/index.ts';
+import type { StackTarget } from '../../../../deploy/targets/targets.ts';
+import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
+import { lacksRuntime } from '../../../stacks/index.ts';
+import { noteStep } from '../../load/note-step.ts';
+import type { OpenedEnvironment } from '../../open/open-environment.ts';
+import type { StackGroup } from '../../open/stack-groups.ts';
+import { reportUnusable } from '../../open/unchecked.ts';
+import { applySimulation, applyStarts } from '../results/apply-starts.ts';
+import { createGroupDeployer, runGroup } from '../update/run-group.ts';
+import type { GroupUpdater, UpdatedStacks } from '../update/update-group.ts';
 import { type CheckedService, isProven } from './checked-service.ts';
-import { applySimulation, applyStarts } from './results/apply-starts.ts';
-import { createGroupDeployer, runGroup } from './run-group.ts';
-import { type ComparedStarts, compareStarts, observeBaseCalls } from './starts/compare-starts.ts';
+import { type ComparedStarts, compareStarts, observeBaseCalls } from './compare-starts.ts';
 import {
   listFailedStacks,
   type StartSelection,
   selectAffected,
   selectUnchecked,
-} from './starts/select-starts.ts';
-import type { GroupUpdater, UpdatedStacks } from './update-group.ts';
+} from './select-starts.ts';
 
 export interface StartedOutcome extends Outcome {
   readonly services?: readonly CheckedService[];

@@ -1,7 +1,12 @@
-import { getMember, getOwnMember, type JsonValue, toObject } from '../../../base/common/index.ts';
-import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
-import { isAttachingType } from '../../../input/discovery/index.ts';
-import { listReferencedNames, viewTemplate } from '../../../input/language/index.ts';
+import {
+  getMember,
+  getOwnMember,
+  type JsonValue,
+  toObject,
+} from '../../../../base/common/index.ts';
+import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
+import { isAttachingType } from '../../../../input/discovery/index.ts';
+import { listReferencedNames, viewTemplate } from '../../../../input/language/index.ts';
 
 // Reduces a stack to the resources that add to other stacks.
 

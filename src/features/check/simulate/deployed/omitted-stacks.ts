@@ -2,17 +2,17 @@
 
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { escapeRegExp } from '../../../base/common/index.ts';
-import { isBaseNote } from '../../../deploy/pipeline/new-findings.ts';
+import { escapeRegExp } from '../../../../base/common/index.ts';
+import { isBaseNote } from '../../../../deploy/pipeline/new-findings.ts';
 import {
   isListedDependency,
   type LinkedTarget,
-} from '../../../deploy/planning/parameter-sources.ts';
-import { readFootprint } from '../../../deploy/planning/stack-footprint.ts';
-import { findCommandWithout, isAttachingType } from '../../../input/discovery/index.ts';
-import { viewTemplate } from '../../../input/language/index.ts';
-import { type FindingResult, isNewFault } from '../../../output/result/index.ts';
-import { listNames } from '../../stacks/index.ts';
+} from '../../../../deploy/planning/parameter-sources.ts';
+import { readFootprint } from '../../../../deploy/planning/stack-footprint.ts';
+import { findCommandWithout, isAttachingType } from '../../../../input/discovery/index.ts';
+import { viewTemplate } from '../../../../input/language/index.ts';
+import { type FindingResult, isNewFault } from '../../../../output/result/index.ts';
+import { listNames } from '../../../stacks/index.ts';
 import { type GroupContext, omitStack } from './attached-faults.ts';
 import { type GroupRun, isInterrupted, listOwnFindings } from './guessed-links.ts';
 import {

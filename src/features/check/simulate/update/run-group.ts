@@ -1,22 +1,22 @@
-import { assertDefined } from '../../../base/common/index.ts';
-import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
-import type { Outcome } from '../../../deploy/requests/index.ts';
-import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import type { Workspace } from '../../../deploy/workspace/workspace.ts';
+import { assertDefined } from '../../../../base/common/index.ts';
+import { describesAccount } from '../../../../deploy/pipeline/unread-facts.ts';
+import type { Outcome } from '../../../../deploy/requests/index.ts';
+import type { StackTarget } from '../../../../deploy/targets/targets.ts';
+import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
 import {
   deployEachStack,
   deployEphemeral,
   deployOnce,
   deployOnFacts,
   type OpenedInputs,
-} from '../../stacks/index.ts';
-import { reportUnusable } from '../open/unchecked.ts';
+} from '../../../stacks/index.ts';
+import { reportUnusable } from '../../open/unchecked.ts';
 import {
   isReusable,
   type ReusingRequest,
   reuseOutcomes,
   type SimulationInputs,
-} from './reuse-outcomes.ts';
+} from '../reuse/reuse-outcomes.ts';
 
 /** Deploys stacks in a new throwaway account. */
 export type GroupDeployer = (stacks: readonly StackTarget[]) => Promise<Outcome>;
@@ -37,7 +37,7 @@ export function createGroupDeployer(
       stacks.length > 1 &&
       isReusable(request) &&
       !describesAccount(scenario)
-        ? await (await import('./reuse-stacks.ts')).reuseStacks(inputs, deploy)
+        ? await (await import('../reuse/reuse-stacks.ts')).reuseStacks(inputs, deploy)
         : await reuseOutcomes(inputs, async (watched) => [await deploy(watched)]);
     return assertDefined(outcome, 'the stacks were deployed');
   };

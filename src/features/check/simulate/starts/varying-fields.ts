@@ -1,6 +1,6 @@
 // Finds the parts of a log that differ between two tasks of the same version.
 
-import type { StartFailure } from '../../../deploy/requests/starts.ts';
+import type { StartFailure } from '../../../../deploy/requests/starts.ts';
 
 const WORD = /([\w+/.-]+)/;
 

@@ -1,9 +1,9 @@
 // Reads the commits before a base, once for all environments and trials of a command.
 
 import { mkdirSync } from 'node:fs';
-import { memoize, UserError } from '../../../base/common/index.ts';
-import { join } from '../../../base/host/index.ts';
-import { type CheckRequest, omitProgress } from '../../../deploy/requests/index.ts';
+import { memoize, UserError } from '../../../../base/common/index.ts';
+import { join } from '../../../../base/host/index.ts';
+import { type CheckRequest, omitProgress } from '../../../../deploy/requests/index.ts';
 import {
   type History,
   isDocument,
@@ -11,9 +11,9 @@ import {
   listRevertedAncestors,
   mayBeInput,
   readHistory,
-} from '../../../input/discovery/index.ts';
-import { type BaseRevision, readBaseRevision } from '../load/base-revision.ts';
-import type { LoadedProject } from '../load/load-project.ts';
+} from '../../../../input/discovery/index.ts';
+import { type BaseRevision, readBaseRevision } from '../../load/base-revision.ts';
+import type { LoadedProject } from '../../load/load-project.ts';
 
 /** What the searches of a command have learned so far. */
 interface Knowledge {

@@ -1,6 +1,11 @@
 // Deploys only the stacks of an account that an edit affects. The others keep their earlier reports.
 
-import { type JsonObject, type JsonValue, memoize, toObject } from '../../../base/common/index.ts';
+import {
+  type JsonObject,
+  type JsonValue,
+  memoize,
+  toObject,
+} from '../../../../base/common/index.ts';
 import {
   addCached,
   findCached,
@@ -9,15 +14,15 @@ import {
   recordReads,
   resolve,
   throwIfAborted,
-} from '../../../base/host/index.ts';
-import { flattenResults, type StackReport } from '../../../deploy/documents/result-document.ts';
-import type { ReusedReports } from '../../../deploy/documents/reused-reports.ts';
-import { findStoredModels } from '../../../deploy/pipeline/warning-policy.ts';
-import { selectAffectedStacks } from '../../../deploy/planning/affected-stacks.ts';
-import type { Outcome } from '../../../deploy/requests/index.ts';
-import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import type { World } from '../../../runtime/world/index.ts';
-import { describeAssumedStack } from '../../stacks/index.ts';
+} from '../../../../base/host/index.ts';
+import { flattenResults, type StackReport } from '../../../../deploy/documents/result-document.ts';
+import type { ReusedReports } from '../../../../deploy/documents/reused-reports.ts';
+import { findStoredModels } from '../../../../deploy/pipeline/warning-policy.ts';
+import { selectAffectedStacks } from '../../../../deploy/planning/affected-stacks.ts';
+import type { Outcome } from '../../../../deploy/requests/index.ts';
+import type { StackTarget } from '../../../../deploy/targets/targets.ts';
+import type { World } from '../../../../runtime/world/index.ts';
+import { describeAssumedStack } from '../../../stacks/index.ts';
 import { createObsolescenceTest, type ReportedStack } from './obsolete-assumptions.ts';
 import { listStackKeys, reuseOutcomes, type SimulationInputs } from './reuse-outcomes.ts';
 

@@ -1,7 +1,7 @@
-import { isGuess } from '../../../base/common/index.ts';
-import type { ServiceId, ServiceStart } from '../../../deploy/requests/index.ts';
-import type { FindingResult } from '../../../output/result/index.ts';
-import type { AffectedService } from '../select/affected-services.ts';
+import { isGuess } from '../../../../base/common/index.ts';
+import type { ServiceId, ServiceStart } from '../../../../deploy/requests/index.ts';
+import type { FindingResult } from '../../../../output/result/index.ts';
+import type { AffectedService } from '../../select/affected-services.ts';
 import type { StartJudgment } from './judge-start.ts';
 
 /** A service of a change that was checked with Docker. */

@@ -1,17 +1,17 @@
 // Keeps an output that was linked only by its name from failing a project.
 
-import { memoizeWeakly } from '../../../base/common/index.ts';
-import { selectAffectedStacks } from '../../../deploy/planning/affected-stacks.ts';
+import { memoizeWeakly } from '../../../../base/common/index.ts';
+import { selectAffectedStacks } from '../../../../deploy/planning/affected-stacks.ts';
 import {
   isListedDependency,
   type LinkedTarget,
-} from '../../../deploy/planning/parameter-sources.ts';
-import { findRootName } from '../../../deploy/planning/placeholder-survey.ts';
-import type { Outcome } from '../../../deploy/requests/index.ts';
-import type { Project, ProjectChoice } from '../../../input/discovery/index.ts';
-import type { FindingResult } from '../../../output/result/index.ts';
-import type { StackGroup } from '../open/stack-groups.ts';
-import { type GroupDeployer, runGroup } from './run-group.ts';
+} from '../../../../deploy/planning/parameter-sources.ts';
+import { findRootName } from '../../../../deploy/planning/placeholder-survey.ts';
+import type { Outcome } from '../../../../deploy/requests/index.ts';
+import type { Project, ProjectChoice } from '../../../../input/discovery/index.ts';
+import type { FindingResult } from '../../../../output/result/index.ts';
+import type { StackGroup } from '../../open/stack-groups.ts';
+import { type GroupDeployer, runGroup } from '../update/run-group.ts';
 import { describeProblem } from './unused-stacks.ts';
 
 const listOptional = memoizeWeakly(({ stacks }: Project): readonly string[] =>

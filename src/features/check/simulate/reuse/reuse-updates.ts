@@ -6,12 +6,12 @@ import {
   recordReads,
   resolve,
   reuseWork,
-} from '../../../base/host/index.ts';
-import { mayObserve, selectAcrossVersions } from '../../../deploy/planning/affected-stacks.ts';
-import { findRootName } from '../../../deploy/planning/placeholder-survey.ts';
-import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
-import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import type { ResultDocument } from '../../../output/result/index.ts';
+} from '../../../../base/host/index.ts';
+import { mayObserve, selectAcrossVersions } from '../../../../deploy/planning/affected-stacks.ts';
+import { findRootName } from '../../../../deploy/planning/placeholder-survey.ts';
+import type { ResolvedDeploy } from '../../../../deploy/requests/index.ts';
+import type { StackTarget } from '../../../../deploy/targets/targets.ts';
+import type { ResultDocument } from '../../../../output/result/index.ts';
 import {
   type ComparedUpdate,
   identifySimulation,
@@ -19,8 +19,8 @@ import {
   listNames,
   omitStacks,
   type Versions,
-} from '../../stacks/index.ts';
-import { readsFiles } from '../select/environment-inputs.ts';
+} from '../../../stacks/index.ts';
+import { readsFiles } from '../../select/environment-inputs.ts';
 
 type Stacks = readonly StackTarget[];
 

@@ -1,18 +1,18 @@
-import { leadsOutside, relative } from '../../../base/host/index.ts';
-import { annotateFindings } from '../../../deploy/documents/finding-list.ts';
-import { selectAffectedStacks } from '../../../deploy/planning/affected-stacks.ts';
-import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import { leadsOutside, relative } from '../../../../base/host/index.ts';
+import { annotateFindings } from '../../../../deploy/documents/finding-list.ts';
+import { selectAffectedStacks } from '../../../../deploy/planning/affected-stacks.ts';
+import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import {
   type CheckRequest,
   type Outcome,
   omitProgress,
   type ResolvedDeploy,
-} from '../../../deploy/requests/index.ts';
-import type { getObservedCalls, Purpose } from '../../../deploy/requests/purpose.ts';
-import { isSameStack } from '../../../deploy/targets/base-targets.ts';
-import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import type { Workspace } from '../../../deploy/workspace/workspace.ts';
-import { findOwningStack, markUnchecked } from '../../../output/result/index.ts';
+} from '../../../../deploy/requests/index.ts';
+import type { getObservedCalls, Purpose } from '../../../../deploy/requests/purpose.ts';
+import { isSameStack } from '../../../../deploy/targets/base-targets.ts';
+import type { StackTarget } from '../../../../deploy/targets/targets.ts';
+import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
+import { findOwningStack, markUnchecked } from '../../../../output/result/index.ts';
 import {
   type ComparedUpdate,
   type Deploy,
@@ -22,24 +22,24 @@ import {
   runEphemeral,
   updateBase,
   type Versions,
-} from '../../stacks/index.ts';
-import { type BaseRevision, listVersionDirectories } from '../load/base-revision.ts';
-import { type GroupBase, type OpenedBase, openBaseStacks } from '../open/open-base.ts';
-import type { StackGroup } from '../open/stack-groups.ts';
-import type { MissingAccess, PartialResult } from '../open/unchecked.ts';
-import { describeStack, readsFiles } from '../select/environment-inputs.ts';
-import type { Ancestors } from './ancestors.ts';
-import { keepAttachments } from './attachments-only.ts';
+} from '../../../stacks/index.ts';
+import { type BaseRevision, listVersionDirectories } from '../../load/base-revision.ts';
+import { type GroupBase, type OpenedBase, openBaseStacks } from '../../open/open-base.ts';
+import type { StackGroup } from '../../open/stack-groups.ts';
+import type { MissingAccess, PartialResult } from '../../open/unchecked.ts';
+import { describeStack, readsFiles } from '../../select/environment-inputs.ts';
+import { keepAttachments } from '../deployed/attachments-only.ts';
+import type { Ancestors } from '../history/ancestors.ts';
 import {
   type Attempt,
   type DeployedVersions,
   type OpenUpdate,
   type SharedHistory,
   updateDeployed,
-} from './earlier-base.ts';
-import { locateRemovedResources } from './removed-resources.ts';
-import { markRun } from './results/mark-run.ts';
-import { reuseUpdate } from './reuse-updates.ts';
+} from '../history/earlier-base.ts';
+import { markRun } from '../results/mark-run.ts';
+import { locateRemovedResources } from '../results/removed-resources.ts';
+import { reuseUpdate } from '../reuse/reuse-updates.ts';
 import type { GroupDeployer } from './run-group.ts';
 
 export interface Change {

@@ -1,8 +1,8 @@
 // Stacks that are deployed together share a record, so each report also has the others' assumptions.
 
-import { memoize } from '../../../base/common/index.ts';
-import { flattenResults, type StackReport } from '../../../deploy/documents/result-document.ts';
-import type { StackTarget } from '../../../deploy/targets/targets.ts';
+import { memoize } from '../../../../base/common/index.ts';
+import { flattenResults, type StackReport } from '../../../../deploy/documents/result-document.ts';
+import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 
 export interface ReportedStack {
   readonly stack: StackTarget;

@@ -1,12 +1,12 @@
 // The base is the control: it starts under the same conditions, and is known to work on AWS.
 
-import { findServerName, quoteError } from '../../../base/common/index.ts';
-import { listUnsetVariables, REGISTRY_OUTAGE } from '../../../base/messages/index.ts';
+import { findServerName, quoteError } from '../../../../base/common/index.ts';
+import { listUnsetVariables, REGISTRY_OUTAGE } from '../../../../base/messages/index.ts';
 import {
   getStartFailure,
   type ServiceStart,
   type StartFailure,
-} from '../../../deploy/requests/index.ts';
+} from '../../../../deploy/requests/index.ts';
 import {
   endsWithUnreachableHost,
   listNamedStandIns,
@@ -14,7 +14,7 @@ import {
   selectBlamedStandIns,
   showsProgramFault,
   type TaskStandIn,
-} from '../../../runtime/containers/index.ts';
+} from '../../../../runtime/containers/index.ts';
 import { isSameFailure } from './same-failure.ts';
 
 /**

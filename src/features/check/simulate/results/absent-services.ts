@@ -6,13 +6,13 @@ import {
   isContainerServiceType,
   type JsonValue,
   toObject,
-} from '../../../base/common/index.ts';
-import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
-import { expandTarget } from '../../../deploy/targets/expand-target.ts';
-import type { ProjectChoice } from '../../../input/discovery/index.ts';
-import { type StackView, viewStack } from '../../../input/language/index.ts';
-import type { Template } from '../../../input/template/index.ts';
-import type { ResultDocument } from '../../../output/result/index.ts';
+} from '../../../../base/common/index.ts';
+import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
+import { expandTarget } from '../../../../deploy/targets/expand-target.ts';
+import type { ProjectChoice } from '../../../../input/discovery/index.ts';
+import { type StackView, viewStack } from '../../../../input/language/index.ts';
+import type { Template } from '../../../../input/template/index.ts';
+import type { ResultDocument } from '../../../../output/result/index.ts';
 
 export interface AbsentService {
   /** The top-level stack. */
