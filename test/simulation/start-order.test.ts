@@ -10,14 +10,19 @@ import { runStop } from '../../src/features/stacks/stop.ts';
 import { createTempDir } from '../support/command.ts';
 import { createVirtualEngine, type Run } from '../support/virtual-engine.ts';
 
-function toService(name: string, { container = '', service = '', dependsOn = '' }): string {
+const CHECK = 'HealthCheck: { Command: [CMD, check], Interval: 5, StartPeriod: 120 },';
+
+function toService(
+  name: string,
+  { container = '', service = '', dependsOn = '', check = CHECK },
+): string {
   return `
   ${name}Name: { Type: AWS::ServiceDiscovery::Service, Properties: { Name: ${name}, NamespaceId: !Ref Names, DnsConfig: { DnsRecords: [{ Type: A, TTL: 5 }] } } }
   ${name}Task:
     Type: AWS::ECS::TaskDefinition
     Properties: { RequiresCompatibilities: [FARGATE], NetworkMode: awsvpc, Cpu: 256, Memory: 512,
       ContainerDefinitions: [{ Name: app, Image: ${name}, PortMappings: [{ ContainerPort: 80 }],
-        HealthCheck: { Command: [CMD, check], Interval: 5, StartPeriod: 120 }, ${container} }] }
+        ${check} ${container} }] }
   ${name}:
     Type: AWS::ECS::Service
     DependsOn: [${dependsOn}]
@@ -95,4 +100,11 @@ for (const [what, ...project] of [
     const { code, result } = await openProject(t, ...project).deploy();
     assert.ok([1, 3].includes(code), `${code}`);
     assert.ok(result.diagnosis.some((one) => one.code === 'CONTAINER-EXITED'));
+  });
+
+for (const web of [{ dependsOn: 'api' }, { container: calls('api') }])
+  test(`a service without health checks has 40 s for its start: ${Object.keys(web)}`, async (t) => {
+    const run = async (healthyAfter: number) =>
+      (await openProject(t, { web, api: { check: '' } }, { healthyAfter }).deploy()).code;
+    assert.deepEqual([await run(25), await run(1_000)], [0, 3]);
   });

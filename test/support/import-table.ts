@@ -19,7 +19,7 @@ const PACKAGES: { readonly [name: string]: readonly string[] } = {
   zod: ['cli'],
   chokidar: ['cli'],
   mime: ['backing'],
-  tlds: ['stacks', 'containers'],
+  tlds: ['stacks', 'variables'],
   picomatch: ['cli'],
   'vscode-languageserver': ['cli'],
   'vscode-languageserver-textdocument': ['cli'],

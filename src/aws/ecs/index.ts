@@ -137,7 +137,7 @@ export {
 export { checkRunRequest } from './tasks/check-run.ts';
 export { findCredentialsRole } from './tasks/credentials.ts';
 export type { LoadBalancerTarget, TargetHealth, TargetObservation } from './tasks/target-health.ts';
-export { getGraceMs } from './tasks/task-health.ts';
+export { getGraceMs, hasHealthCheck } from './tasks/task-health.ts';
 export { runLocalTask, UNKNOWN_SUBNET } from './tasks/task-operations.ts';
 export { findTaskStartFailure, snapshotTasks } from './tasks/workload-spec.ts';
 export {

@@ -1,7 +1,7 @@
 // Names the variables of environment files that containers did not get, and the live keys that they got.
 
 import type { Finding } from '../../base/findings/index.ts';
-import { describeLiveKeys } from '../../runtime/containers/index.ts';
+import { describeLiveKeys } from '../../runtime/containers/state.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 
 /** Includes the services that a rollback has deleted. */

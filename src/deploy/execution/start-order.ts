@@ -3,8 +3,10 @@
 import {
   type EcsContext,
   findTaskConnections,
+  hasHealthCheck,
   listOwnResources,
   markDirty,
+  PRESETS,
   type ServiceState,
 } from '../../aws/ecs/index.ts';
 import { type EnvironmentKey, type LogicalId, STACK_TYPE } from '../../base/common/index.ts';
@@ -17,6 +19,8 @@ import { createEcsContext, findServiceStack, type World } from '../../runtime/wo
 interface Starts {
   /** Those that have had a healthy task. */
   readonly started: Set<string>;
+  /** Those of them whose task AWS would count as healthy too. */
+  readonly settled: Set<string>;
   /** By task definition, the resources that its tasks connect to. */
   readonly calls: Map<string, readonly string[]>;
 }
@@ -29,7 +33,11 @@ export function createStartOrder(
   key: EnvironmentKey,
   observer: TaskObserver,
 ): Controller {
-  const starts = startsOfCommands.get(observer) ?? { started: new Set(), calls: new Map() };
+  const starts = startsOfCommands.get(observer) ?? {
+    started: new Set(),
+    settled: new Set(),
+    calls: new Map(),
+  };
   startsOfCommands.set(observer, starts);
   const ecs = createEcsContext(world, key);
   const listFailures = ({ arn }: ServiceState) =>
@@ -42,24 +50,37 @@ export function createStartOrder(
       );
       if (services.length < 2 && !services[0]?.awaitsService) return;
       const tasks = Object.values(ecs.state.tasks);
-      for (const { service, phase } of tasks)
-        if (service && phase === 'counting') starts.started.add(service);
+      for (const task of tasks) {
+        if (!task.service || task.phase !== 'counting') continue;
+        starts.started.add(task.service);
+        const ageMs = world.nowMs - (task.startedAtMs ?? world.nowMs);
+        const definition = ecs.state.taskDefinitions[task.taskDefinition];
+        const isChecked =
+          Object.keys(task.health?.targets ?? {})[0] || (definition && hasHealthCheck(definition));
+        // Local timing counts a task without health checks as healthy at once.
+        if (isChecked || ageMs >= PRESETS.aws.settleMs) starts.settled.add(task.service);
+      }
       const starting = services.filter(
         (one) =>
-          !(starts.started.has(one.arn) || one.isStopped || one.trial === 'held') &&
+          !(starts.settled.has(one.arn) || one.isStopped || one.trial === 'held') &&
           one.desiredCount > 0 &&
           listFailures(one).every(({ attemptAtMs }) => attemptAtMs <= (one.excusedUntilMs ?? -1)),
       );
       const listCallees = (caller: ServiceState): readonly ServiceState[] => {
-        const called = listCalledResources(ecs, starts, caller);
-        const isCalled = (one: ServiceState): boolean =>
-          listOwnResources(ecs, one).some((id) => called.includes(id));
-        return starting.filter((one) => one !== caller && isCalled(one));
+        const needed = [
+          ...listCalledResources(ecs, starts, caller),
+          ...listEarlierResources(world, caller),
+        ];
+        const isNeeded = (one: ServiceState): boolean =>
+          [one.arn, ...listOwnResources(ecs, one)].some((id) => needed.includes(id));
+        return starting.filter((one) => one !== caller && isNeeded(one));
       };
       for (const service of services) {
         const isIdle = !tasks.some((task) => task.service === service.arn);
         const earlier = isIdle && starting[0] ? listEarlierResources(world, service) : [];
-        const waits = starting.some(({ arn }) => arn !== service.arn && earlier.includes(arn));
+        const waits = starting.some(
+          ({ arn }) => arn !== service.arn && !starts.started.has(arn) && earlier.includes(arn),
+        );
         if (waits !== (service.awaitsService ?? false))
           markDirty(ecs.state, Object.assign(service, { awaitsService: waits }));
         // Services that call each other must not excuse each other forever.

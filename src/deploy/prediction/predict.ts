@@ -4,6 +4,7 @@ import {
   getPolicy,
   identifyProblem,
   listFailedResources,
+  omitSuffixes,
 } from '../../base/findings/index.ts';
 import { findStack, type Stack } from '../../cloudformation/engine/index.ts';
 import {
@@ -198,7 +199,7 @@ export function addPredictions<T extends StackReport>(
       const match =
         result.failure?.code === 'ImageNotBuilt'
           ? results.find(({ parent, stackName }) => !parent && stackName === result.stackName)
-          : predicted.get(toStablePath(result, family));
+          : (predicted.get(toStablePath(result, family)) ?? findNamesake(result, results));
       if (match === undefined) return result;
       names.set(match.stackName, result.stackName);
       return {
@@ -344,6 +345,16 @@ function toStablePath(
   if (parentStack === undefined || own === undefined)
     return `${stackId?.split('/')[0]} ${stackName}`;
   return `${toStablePath(parentStack, others)}/${own.logicalId}`;
+}
+
+/** The result of an unchanged stack lists no resources, so only their names identify its nested stacks. */
+function findNamesake(
+  { parent, stackName }: StackResult,
+  all: readonly StackResult[],
+): StackResult | undefined {
+  return all.find(
+    (one) => parent && one.parent && omitSuffixes(one.stackName) === omitSuffixes(stackName),
+  );
 }
 
 export function localizeFinding(names: ReadonlyMap<string, string>, finding: Finding): Finding {

@@ -22,6 +22,7 @@ import {
   deployInFork,
   type PredictedRun,
 } from '../../deploy/prediction/predict.ts';
+import { toBasePurpose } from '../../deploy/requests/purpose.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import { isSamePlace } from '../../deploy/workspace/locate-stack.ts';
 import { getPreviousValues, needsRecreation } from '../../deploy/workspace/stored-parameters.ts';
@@ -30,6 +31,7 @@ import type { Scenario } from '../../input/scenario/index.ts';
 import { markLocalFailure } from '../../output/result/index.ts';
 import {
   type AwsState,
+  createDeployedBase,
   getAccount,
   getAwsState,
   isAbsentOnAws,
@@ -55,7 +57,7 @@ export interface AwsStart {
 }
 
 /**
- * Returns each target that is ahead of AWS, and each stack that uses one, to its version on AWS.
+ * Returns each stack that is ahead of AWS, and each stack that uses one, to its version on AWS.
  * A reverse update could be refused, so they are removed and created again.
  *
  * @param start - A simulated copy of the state, which is changed
@@ -72,11 +74,14 @@ export async function returnToAws(
     for (const stack of listRootStacks(world)) {
       const settings = world.settings[stack.stackId];
       const used = removed.filter((other) => usesOutputs(stack, other.stack));
-      const isAhead = getAwsState(settings) && targets.some((one) => isTarget(one, stack));
-      if (!(settings && (isAhead || used[0]))) continue;
+      if (!(settings && (getAwsState(settings) || used[0]))) continue;
       const isAbsent = isAbsentOnAws(settings) || used.some(({ earlier }) => !earlier);
       const earlier = isAbsent ? undefined : toEarlierTarget(world, stack, removed);
       removed.push({ stack, settings, earlier });
+      if (getAwsState(settings) && !targets.some((one) => isTarget(one, stack)))
+        context.request.note?.(
+          `Stack ${stack.stackName} runs here, but its last deployment would fail on AWS. Deploy it again to see why`,
+        );
     }
   const next = targets.map((target): StackTarget => {
     const { stack, settings } = removed.find((one) => isTarget(target, one.stack)) ?? {};
@@ -119,13 +124,11 @@ function toEarlierTarget(
   return {
     ...inheritSettings({ ...saved, files, parameters: version.parameters }, world, stack),
     settings,
-    // It exists, even if it could not be created today.
-    isProvisional: true,
     dependsOn: others.flatMap(({ earlier }) => earlier?.stackName ?? []),
   };
 }
 
-/** The images of an earlier version have worked, whatever the current ones do. */
+/** AWS has these versions, whatever their images do now, and even if it could not create them today. */
 async function createVersions(
   context: DeployContext,
   start: Transaction,
@@ -133,11 +136,15 @@ async function createVersions(
 ): Promise<Transaction> {
   const observed = start.worlds.map(({ seen }) => seen);
   assumeImagesWork(start, versions);
-  const quiet = { ...context, defaultRuntime: 'simulation', inspectsOnlyFailures: true } as const;
+  for (const world of start.worlds) world.base = createDeployedBase();
+  const request = toBasePurpose(context.request, 'deployed-base');
+  const quiet = { ...context, request, defaultRuntime: 'simulation' } as const;
   const { tx } = await deployInFork(quiet, start, versions, 'aws', []);
   for (const [index, world] of tx.worlds.entries()) {
     const seen = observed[index];
     if (seen !== undefined) Object.assign(world, { seen });
+    delete world.base;
+    for (const stack of Object.values(world.engine.stacks)) delete stack.waivedFailures;
   }
   return tx;
 }

@@ -9,7 +9,11 @@ import { completeFindings } from '../../deploy/pipeline/pipeline.ts';
 import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
 import { addPredictions, type PredictedRun } from '../../deploy/prediction/predict.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
-import { findOwningStack, getCombinedVerdict } from '../../output/result/index.ts';
+import {
+  findOwningStack,
+  getCombinedVerdict,
+  markLocalFailure,
+} from '../../output/result/index.ts';
 import { listStackModels } from '../../runtime/loop/known-images.ts';
 import { predictWithoutContainers } from './setup/rehearse.ts';
 
@@ -53,7 +57,12 @@ export async function addOutcomeOnAws(
 ): Promise<readonly StackReport[]> {
   const predicted = await predictWithoutContainers(context, targets);
   if (predicted === undefined) return reports;
-  return addPredictions(completeReports(predicted, reports), predicted, () => true);
+  // The error of the template decides the exit code, as it does with a sound image.
+  return addPredictions(completeReports(predicted, reports), predicted, () => true).map((report) =>
+    report.result.onAws?.verdict === 'would-hang'
+      ? { ...report, result: markLocalFailure(report.result) }
+      : report,
+  );
 }
 
 /**

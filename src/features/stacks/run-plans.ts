@@ -50,6 +50,7 @@ import { isRealTime } from '../../runtime/backends/backends.ts';
 import {
   getAwsState,
   getStackSettings,
+  listRootStacks,
   type StackSettings,
   type World,
 } from '../../runtime/world/index.ts';
@@ -261,13 +262,19 @@ async function addPredictionsAndFixes(
     const saved = target && findSavedSettings({ tx: before }, target);
     return outcome.settings.provisional !== undefined || getAwsState(saved) !== undefined;
   };
+  // A stack can use another one that is ahead.
+  const isAnyAhead =
+    done.some(wasAhead) ||
+    before.worlds.some((world) =>
+      listRootStacks(world).some(({ stackId }) => getAwsState(world.settings[stackId])),
+    );
   const finished = done.flatMap((outcome) => {
     const { ended, unchanged: stack, world } = outcome;
-    return ended ?? (stack && wasAhead(outcome) ? { stack, record: world.record } : []);
+    return ended ?? (stack && isAnyAhead ? { stack, record: world.record } : []);
   });
   const copy = await prepareReplay(realTime, before, after, finished);
   const predicting = { ...context, inspectsOnlyFailures: realTime === undefined };
-  const versions = done.some(wasAhead) ? await import('./aws-versions.ts') : undefined;
+  const versions = isAnyAhead ? await import('./aws-versions.ts') : undefined;
   const { tx: start, targets: onAws } = (await versions?.returnToAws(
     context,
     forkTransaction(copy),

@@ -361,6 +361,8 @@ export function explainVerdict(stack: StackResult, result: ResultDocument): stri
       if (status?.endsWith('_IN_PROGRESS') && failure === null) {
         return 'The operation is still in progress or was interrupted.';
       }
+      if (onAws?.verdict === 'failed' || onAws?.verdict === 'would-hang')
+        return 'Apart from the local problem, it has an error that stops it on AWS.';
       return onAws === undefined || onAws.verdict === 'undetermined' || result.project?.services
         ? explainUndetermined(stack, result)
         : 'The local outcome does not indicate a problem on AWS.';

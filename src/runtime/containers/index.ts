@@ -172,11 +172,3 @@ export {
   type SecretResolver,
   type UnresolvedSecret,
 } from './values.ts';
-export { classifyVariable, describeLiveKeys } from './variables/classify.ts';
-export {
-  createVariableMasks,
-  listFileValues,
-  parseFileReference,
-  type Variable,
-  type VariableMasks,
-} from './variables/mask.ts';

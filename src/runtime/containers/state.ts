@@ -702,3 +702,15 @@ export function isOmitted({ dependencies }: ContainerTask, container: string): b
 export function describeEmptyDatabase(container: string): string {
   return `Container ${container} needs a table, and its local database is empty`;
 }
+
+/** @param key - Selects the container in the configuration */
+export function describeLiveKeys(
+  container: string,
+  names: readonly string[],
+  key: string,
+): readonly [fact: string, hint: string] {
+  return [
+    `Container ${container} gets a live key in ${names.join(', ')} from its environment file, so it can change real data`,
+    `To replace it, set a test value under containers.${key}.environment in overcast-cfn.yml.`,
+  ];
+}

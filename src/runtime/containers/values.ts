@@ -1,9 +1,9 @@
 import type { ContainerDefinition, WorkloadOwner } from '../../aws/task-runtime/index.ts';
 import type { Redaction } from '../../base/common/index.ts';
 import { findUserCredentials, replaceCredentials } from '../../base/host/index.ts';
+import type { Variable } from '../variables/index.ts';
 import type { ContainerTask } from './state.ts';
 import { selectImage } from './task-plan.ts';
-import type { Variable } from './variables/mask.ts';
 
 /** Resolves secrets and placeholders, whose values are never persisted. */
 export interface SecretResolver {

@@ -1,11 +1,6 @@
 import type { TaskId } from '../../base/common/index.ts';
-import {
-  LABEL,
-  listFileValues,
-  type TaskTracker,
-  type TrackedTask,
-  toContainerName,
-} from '../containers/index.ts';
+import { LABEL, type TaskTracker, type TrackedTask, toContainerName } from '../containers/index.ts';
+import { listFileValues } from '../variables/index.ts';
 import { inspectContainer } from './client/containers.ts';
 import { watchContainers } from './client/events.ts';
 import type { DockerContext } from './context.ts';

@@ -27,5 +27,5 @@ test('only a failure of tasks that have started is put down to local timing', as
       services: stack.services.map((one) => ({ ...one, tasks: [{ ...one.tasks[0], stopCode }] })),
     });
   assert.match(describe('EssentialContainerExited'), /local timing/);
-  assert.match(describe('TaskFailedToStart'), /only if its tasks get/);
+  assert.match(describe('TaskFailedToStart'), /fails on AWS too, unless its tasks get/);
 });

@@ -1,6 +1,8 @@
 // CloudFormation does not check a service again when the resources around it change.
 
+import type { Finding } from '../../../base/findings/index.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
+import { listRootStacks, type World } from '../../../runtime/world/index.ts';
 import { getLiveStack, isDeployed, type StackOutcome } from '../../outcomes/stack-outcome.ts';
 import { listStackServices } from '../../outcomes/stack-services.ts';
 import { listDeleted } from '../../targets/deployed-resources.ts';
@@ -41,9 +43,33 @@ export async function addNextTaskWarnings(
       }),
     );
   });
-  const problems = await findNextTaskProblems(world, services, context);
+  const updated = deployed.findLast(isUpdated);
+  const others = isShared && updated && !world.base ? listOtherServices(world, done) : [];
+  const problems = await findNextTaskProblems(world, [...services, ...others], context);
+  const elsewhere = problems.slice(services.length).flat();
   return done.map((outcome) => {
     const own = problems.filter((_, index) => services[index]?.outcome === outcome);
-    return { ...outcome, findings: [...own.flat(), ...outcome.findings] };
+    const caused = outcome === updated ? elsewhere.map((one) => moveToStack(one, outcome)) : [];
+    return { ...outcome, findings: [...own.flat(), ...caused, ...outcome.findings] };
   });
+}
+
+/** Lists the services of the stacks that the command has not deployed. */
+function listOtherServices(world: World, done: readonly StackOutcome[]): readonly RunningService[] {
+  const reach = { hasOperation: false, isUnchanged: false, isReached: true, startsTask: true };
+  return listRootStacks(world)
+    .filter(({ stackName }) => done.every(({ result }) => result.stackName !== stackName))
+    .flatMap((root) => listStackServices(world, root))
+    .map((service) => ({ ...service, ...reach }));
+}
+
+/** The result has no entry for the service's stack. */
+function moveToStack({ facts, ...finding }: Finding, { result }: StackOutcome): Finding {
+  return {
+    ...finding,
+    facts: { isAboutNextTask: true },
+    stackName: result.stackName,
+    logicalId: null,
+    title: `In stack ${finding.stackName}: ${finding.title}`,
+  };
 }

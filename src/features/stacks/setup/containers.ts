@@ -21,10 +21,10 @@ import {
 } from '../../../runtime/backing/index.ts';
 import {
   type ContainerTask,
-  classifyVariable,
   type TaskStandIn,
   toStandIns,
 } from '../../../runtime/containers/index.ts';
+import { classifyVariable } from '../../../runtime/variables/index.ts';
 import { getAccount, isUndeleted, type World } from '../../../runtime/world/index.ts';
 
 export interface SetupContainer {

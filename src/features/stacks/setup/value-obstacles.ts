@@ -6,10 +6,10 @@ import { listSignIns } from '../../../deploy/outcomes/local-sign-in.ts';
 import { listUserPools, namesPool } from '../../../runtime/backing/index.ts';
 import {
   type ConfigEntry,
-  classifyVariable,
   listNamedStandIns,
   readServerVariable,
 } from '../../../runtime/containers/index.ts';
+import { classifyVariable } from '../../../runtime/variables/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
 import type { SetupContainer } from './containers.ts';
 import { type Obstacle, type SetupFacts, selectOutput } from './obstacle.ts';

@@ -19,13 +19,13 @@ import {
   type AddressSetting,
   type ConfiguredTask,
   type ContainerStackOptions,
-  classifyVariable,
-  describeLiveKeys,
   digestSetting,
   readServerVariable,
   type SecretResolver,
   selectImage,
 } from '../../containers/index.ts';
+import { describeLiveKeys } from '../../containers/state.ts';
+import { classifyVariable } from '../../variables/index.ts';
 import { findServiceStack, findStackResource, type World } from '../../world/index.ts';
 import { listFileVariables, namesOutsideHost } from './environment-files.ts';
 import type { GivenVariableReader } from './given-values.ts';

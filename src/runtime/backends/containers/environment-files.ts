@@ -19,7 +19,7 @@ import {
   listDeployments,
   readContent,
 } from '../../backing/aws/file-sources.ts';
-import { classifyVariable, createVariableMasks, type Variable } from '../../containers/index.ts';
+import { classifyVariable, createVariableMasks, type Variable } from '../../variables/index.ts';
 import { createEcsContext, listAllStacks, type World } from '../../world/index.ts';
 import { hasNotedVariable, noteVariable } from './saved-output.ts';
 

@@ -19,7 +19,7 @@ import {
   stripDigest,
 } from '../../../input/language/index.ts';
 import type { SecretResolver, UnresolvedSecret } from '../../containers/index.ts';
-import { parseFileReference } from '../../containers/index.ts';
+import { parseFileReference } from '../../variables/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 import type { revealReferences } from './database-references.ts';

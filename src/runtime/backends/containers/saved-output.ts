@@ -15,7 +15,7 @@ import {
   parseObject,
 } from '../../../base/common/index.ts';
 import { noteSecrets } from '../../../base/host/index.ts';
-import type { Variable, VariableMasks } from '../../containers/index.ts';
+import type { Variable, VariableMasks } from '../../variables/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 

@@ -3,7 +3,7 @@
 import type { WorkloadSpec } from '../../../aws/task-runtime/index.ts';
 import { digestSecret } from '../../../base/common/index.ts';
 import type { ContainerTask, SecretResolver } from '../../containers/index.ts';
-import { parseFileReference } from '../../containers/index.ts';
+import { parseFileReference } from '../../variables/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 import { listFileVariables } from './environment-files.ts';

@@ -1,12 +1,8 @@
 // Reads what the containers of a task print.
 
 import { maskValues } from '../../../base/common/index.ts';
-import {
-  type ContainerTask,
-  createVariableMasks,
-  listFileValues,
-  parseFileReference,
-} from '../../containers/index.ts';
+import type { ContainerTask } from '../../containers/index.ts';
+import { createVariableMasks, listFileValues, parseFileReference } from '../../variables/index.ts';
 import { inspectContainer } from '../client/containers.ts';
 import type { DockerDaemon } from '../client/daemon.ts';
 import { readLogTail } from '../client/output.ts';

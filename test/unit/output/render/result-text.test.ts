@@ -283,7 +283,7 @@ test('a local problem leaves the outcome on AWS open, unless that is known', () 
   assert.match(said(here), /^Inconclusive: the run does not show whether the stack stabilizes/m);
   assert.match(
     said({ ...here, onAws }),
-    /^The local outcome does not indicate a problem on AWS\.$/m,
+    /^Apart from the local problem, it has an error that stops it on AWS\.$/m,
   );
 });
 

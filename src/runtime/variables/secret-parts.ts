@@ -1,7 +1,7 @@
 // Finds what is secret in the value of a variable.
 
 import querystring from 'node:querystring';
-import { isDistinctive, isObject, type JsonValue } from '../../../base/common/index.ts';
+import { isDistinctive, isObject, type JsonValue } from '../../base/common/index.ts';
 
 /** Each pattern is for the words of a name, in capitals and joined by underscores. */
 const SECRET_WORD =

@@ -128,7 +128,12 @@ function isHost(words: string, name: string, { before, after, hasPort }: Surroun
   const suffix = labels.at(-1) ?? '';
   publicSuffixes ??= new Set([...tlds, 'example', 'test', 'local', 'private']);
   const isDomain = publicSuffixes.has(suffix);
-  if (FILE_NAME.test(host) || CLASS_NAME.test(name)) return isAddress && isItem && isDomain;
+  if (FILE_NAME.test(host) || CLASS_NAME.test(name)) {
+    // Some extensions are also countries, as in `db.example.pl`.
+    const namesServer = isServer || SERVER_WORD.test(host.toUpperCase().replace(/[\d.-]/g, '_'));
+    const isRemote = namesServer && labels.length > 2 && !SETTINGS_MODULE.test(host);
+    return (isAddress || isRemote) && isItem && isDomain;
+  }
   if (isDomain && suffix.length === 2 && labels.length > 2 && !host.includes('_')) return true;
   if (isAddress) return true;
   return !SETTING_WORD.test(words) && (isDomain || (isServer && isItem));

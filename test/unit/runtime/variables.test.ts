@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { maskValues } from '../../../../src/base/common/index.ts';
-import {
-  classifyVariable,
-  createVariableMasks,
-  namesEmptyVariable,
-} from '../../../../src/runtime/containers/index.ts';
-import { createChooser } from '../../../support/generated-project.ts';
-import { forEachSeed } from '../../../support/seeds.ts';
-import { assertCpuTimeBelow } from '../../../support/time-limits.ts';
+import { maskValues } from '../../../src/base/common/index.ts';
+import { namesEmptyVariable } from '../../../src/runtime/containers/index.ts';
+import { classifyVariable, createVariableMasks } from '../../../src/runtime/variables/index.ts';
+import { createChooser } from '../../support/generated-project.ts';
+import { forEachSeed } from '../../support/seeds.ts';
+import { assertCpuTimeBelow } from '../../support/time-limits.ts';
 
 const PIECES = ['sword', 'Fish9', 'ä', '秘', '"', "'", '\\', '/', '&', '%', '4711'];
 const HOLDERS = [
@@ -52,6 +49,8 @@ function classify(line: string): string {
 const CLASSES = {
   address: `
     AUTH_DB=logins.c1x.eu-west-1.rds.amazonaws.com
+    AUTH_DB=logins.example.pl
+    STORE=prod-db1.example.rs
     LEDGER_MODULE=ledger.shop.internal
     DB_HOST=warehouse
     DB_HOST=ledger.shopnet

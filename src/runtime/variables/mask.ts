@@ -1,6 +1,6 @@
 // Keeps the values of an environment file out of a container's output.
 
-import { escapeRegExp, isDistinctive, MASK } from '../../../base/common/index.ts';
+import { escapeRegExp, isDistinctive, MASK } from '../../base/common/index.ts';
 import { classifyVariable } from './classify.ts';
 
 export interface Variable {
