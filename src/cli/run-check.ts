@@ -42,13 +42,14 @@ export async function runCheck(
     (isText(flags) ? stdout : stderr).write(`Wrote ${sanitizeText(file)}\n`);
     return;
   }
-  // Documents, reports and fixes cover every stack.
-  const isPartial = flags.onlyNew && isText(flags) && (flags.report ?? flags.apply) === undefined;
+  // Documents, reports and fixes cover every stack and every finding.
+  const isOnlyText = isText(flags) && (flags.report ?? flags.apply) === undefined;
   const check = (app: App, progress: Progress) =>
     app.check({
       ...request,
       ...progress,
-      ...(isPartial && { onlyAffected: true }),
+      ...(flags.onlyNew && isOnlyText && { onlyAffected: true }),
+      ...(isOnlyText && flags.output === 'text' && !flags.verbose && { foldsRepeats: true }),
     });
   if (flags.apply !== undefined) return runAndApply(flags.apply, directory, flags, context, check);
   if (!flags.watch) return runStacks(directory, flags, context, check);

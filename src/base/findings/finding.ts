@@ -38,6 +38,8 @@ export interface Finding extends FindingDescription {
   readonly merged?: readonly RawFinding[];
   /** What the problem is between, if its resource and location can differ from run to run. */
   readonly relation?: string;
+  /** Set for a conflict: the other stacks that may have the value. */
+  readonly rivals?: readonly string[];
 }
 
 /** The part of a finding that a result shows unchanged. */

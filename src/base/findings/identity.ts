@@ -31,6 +31,7 @@ export interface Fault {
   /** Set if the key is a rejected name, which no rename excuses. */
   readonly isVerbatim: boolean;
   readonly names: readonly DeclaredNames[];
+  readonly rivals?: Finding['rivals'];
 }
 
 /** Lists what identifies a finding between versions of a template, besides its code and stack. */
@@ -55,7 +56,7 @@ export function mentionsWord(faults: readonly Fault[], word: string): boolean {
 }
 
 function listOwnFaults(finding: RawFinding): readonly Fault[] {
-  const { code, severity, logicalId, relation, where, site, key, message = '' } = finding;
+  const { code, severity, logicalId, relation, where, site, key, message = '', rivals } = finding;
   const names = site?.names ?? [];
   const guesses = code === 'VALUE-INVENTED' ? (finding.restsOn?.filter(isGuess) ?? []) : [];
   // Such a warning asks for values, whichever errors they caused.
@@ -65,7 +66,14 @@ function listOwnFaults(finding: RawFinding): readonly Fault[] {
   }
   const path = toValuePath(where?.path ?? []).filter((step) => typeof step === 'string');
   const place = relation === undefined ? (site?.place ?? path.join('/')) : '';
-  const common = { owner: relation ?? logicalId, place, message, isVerbatim: false, names };
+  const common = {
+    owner: relation ?? logicalId,
+    place,
+    message,
+    isVerbatim: false,
+    names,
+    ...(rivals && { rivals }),
+  };
   if (key !== undefined) {
     const keys = [key].flat();
     return (keys.length > 0 ? keys : [null]).map((one) => ({ ...common, key: one }));

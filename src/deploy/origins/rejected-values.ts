@@ -9,6 +9,8 @@ const WRAPPERS =
 /** Other messages say that a property is missing or not allowed, which no value changes. */
 const ABOUT_VALUE =
   /\b(invalid|not (a )?valid|malformed|unable to (describe|find|parse)|not found|does not exist|inactive|must match|between|(greater|less) than|too (long|short))\b/i;
+/** A name such as `invalid-orders` is the user's, and says nothing. */
+const COMPOUND_NAME = /\w+(?:[-/.]\w+)+/g;
 const QUOTED_LENGTH_MIN = 4;
 
 interface Member {
@@ -23,7 +25,7 @@ export function findRejectedValues(
   at: Path,
 ): readonly Path[] {
   const message = reason.replace(WRAPPERS, ' ');
-  if (!ABOUT_VALUE.test(message)) return [];
+  if (!ABOUT_VALUE.test(message.replace(COMPOUND_NAME, ' '))) return [];
   const members = listMembers(structure, at);
   const tokens = message.split(/[.:]?(?:[\s'"(),[\]]|$)/);
   // A placeholder such as `cluster` is also a word of many messages.

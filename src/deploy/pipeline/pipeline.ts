@@ -39,6 +39,7 @@ import { addAffectedServices } from './affected-resources.ts';
 import { addAppSources } from './app-sources.ts';
 import { restateCandidates } from './candidates/index.ts';
 import { toCdkTerms } from './cdk-terms.ts';
+import { addRivalStacks } from './conflicts.ts';
 import { addCoverage } from './coverage.ts';
 import { checkDeployingRole } from './deploying-role.ts';
 import { addUntriedScenario, markEarlierScenario } from './earlier-scenario.ts';
@@ -94,6 +95,7 @@ const PIPELINE = {
     locate: forEachStack(locateFindings),
     'retained-names': forEachStack(explainRetainedNames),
     'taken-names': forEachStack(explainTakenNames),
+    conflicts: forEachStack(addRivalStacks),
     'nested-placeholders': addNestedPlaceholders,
     'plan-warnings': addPlanWarnings,
     'unapplied-changes': settleUnappliedChanges,

@@ -12,6 +12,8 @@ import type { TypeFacts } from '../../cloudformation/schemas/index.ts';
 import { listTokens, PLACEHOLDER } from './symbolic-text.ts';
 
 export interface ResourceEffects {
+  /** Set if its mentions can conflict with those of this type, as overlapping ranges do. */
+  readonly rivalType?: string;
   /** The names and IDs of what it creates or changes. One that is unknown concerns every stack. */
   readonly subjects: readonly string[];
   /** What it competes for, each as a kind and the parts of a key. */
@@ -77,7 +79,10 @@ export function describeEffects(
   );
   const usesDefault =
     type.startsWith('AWS::ECS::') && /Service|Daemon$/.test(type) && !properties['Cluster'];
+  const isCompared = typeof getResourceDefinition(type).unique === 'function';
+  const rivalType = isCompared ? type : /^.*V2::Listener(?=(Rule)?$)/.exec(type)?.[0];
   return {
+    ...(rivalType && { rivalType }),
     subjects: [
       ...names,
       ...(isPrivate ? [] : changed.flatMap(listTargets)),

@@ -95,4 +95,6 @@ export interface CheckRequest
   readonly command?: readonly string[];
   /** @internal Adds `sources` to the outcome. */
   readonly quotesSources?: true;
+  /** @internal The output has one block for all places of a mistake, so only the first needs a cause. */
+  readonly foldsRepeats?: true;
 }

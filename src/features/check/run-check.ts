@@ -36,6 +36,7 @@ import { type LoadedProject, loadProject, selectOnlyEnvironment } from './load/l
 import { resolveArgument } from './load/resolve-argument.ts';
 import { listHiddenValues } from './load/sourced-secrets.ts';
 import { openEnvironment } from './open/open-environment.ts';
+import { excuseFirstStage } from './select/first-stage.ts';
 import { checkOtherStacks } from './select/other-stacks.ts';
 import { needsFullCheck } from './select/partial-check.ts';
 import { checkOtherEnvironments, validateSelection } from './select/select-environments.ts';
@@ -109,10 +110,12 @@ function noteMissingApp({ project }: LoadedProject, request: CheckRequest): void
 
 /** Runs the stages from `open` to `conclude`. */
 async function judgeProject(command: Command) {
-  const first = await STAGES.simulate(await STAGES.open(command));
-  const selected = await STAGES.select.environments(command, first);
+  const simulated = await STAGES.simulate(await STAGES.open(command));
+  const selected = await STAGES.select.environments(command, simulated);
+  const further = selected.flatMap(({ checked }) => checked ?? []);
+  const first = await excuseFirstStage(command, simulated, further);
   const { annotators, sources } = STAGES.inspect;
-  const environments = [first, ...selected.flatMap(({ checked }) => checked ?? [])];
+  const environments = [first, ...further];
   const toProject = (all: SimulatedProject['all']): SimulatedProject => ({
     ...command,
     first,

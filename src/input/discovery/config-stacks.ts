@@ -46,7 +46,15 @@ export function configureStacks(
   // A stack that has an entry is checked, whatever discovery decided.
   const isAmended = ({ name, template }: NamedTemplate) =>
     names.includes(name) && discovered.stacks.every((one) => one.template !== template);
-  const known = [...discovered.stacks, ...unused.filter(isAmended)].map((stack) => {
+  // Only the base can link such a template to a service.
+  const unlinked = candidates
+    .map(({ stack }) => stack)
+    .filter(
+      (one) =>
+        isAmended(one) && !listsStacks(config) && !unused.some(({ name }) => name === one.name),
+    )
+    .filter((one) => !discoverProject(files).stacks.some(({ name }) => name === one.name));
+  const known = [...discovered.stacks, ...unused.filter(isAmended), ...unlinked].map((stack) => {
     const { alias = stack.name } = findCandidate(stack, candidates) ?? {};
     const isTaken = discovered.stacks.some(({ name }) => name === alias);
     const usesAlias = !isTaken && !names.includes(stack.name) && isReferenced(alias, config);

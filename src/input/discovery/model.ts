@@ -178,6 +178,11 @@ export interface ProjectStack {
   readonly isOptional?: true;
   /** Set if no service needs its values, but it adds to what one uses, or such a stack needs it. */
   readonly isAttached?: true;
+  /**
+   * Set if some stacks have the environment only from others: whether its own files have it, or
+   * else whether its template allows the name.
+   */
+  readonly environmentIs?: 'own' | 'borrowed' | 'rejected';
   /** These override the file. */
   readonly parameters?: NamedValues;
   /** The parameters and links that discovery found or guessed. */

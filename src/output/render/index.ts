@@ -15,6 +15,7 @@ export { formatEventLine, isFailureEvent, isMilestone } from './event-line.ts';
 export { formatFix, renderAppliedFix, summarizeFix } from './fix-text.ts';
 export { renderDetails, renderListing, renderLogLine, renderLogs } from './listing-text.ts';
 export type { ColorLevel } from './paint.ts';
+export { groupProblems } from './problems.ts';
 export { prepareChangesReports } from './reports/changes.ts';
 export { REPORTS, renderGithubAnnotations, renderMarkdownReport } from './reports/index.ts';
 export { renderProblems, renderResult } from './result-text.ts';

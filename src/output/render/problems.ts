@@ -67,7 +67,10 @@ function omitPlace(text: string, { stackName, logicalId }: FindingResult): strin
     .replace(/\w+/g, (word) => (word === logicalId ? '' : word));
 }
 
-/** A place whose title says something else keeps that title. */
+/**
+ * A place whose title says something else keeps that title.
+ * @internal
+ */
 export function renderOtherPlaces(
   [first, ...others]: Problem,
   { sources, width }: Pick<TextOptions, 'sources' | 'width'>,
@@ -95,6 +98,7 @@ export function renderOtherPlaces(
   ];
 }
 
+/** @internal */
 export function describePlace(finding: FindingResult, sources: TextOptions['sources']): string {
   const { at } = locateFinding(finding, sources);
   return at ? toLine(at) : `stack ${finding.stackName}`;

@@ -3,7 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { applyFix } from '../../../src/features/index.ts';
-import { createTempDir, overcast, overcastJson } from '../../support/command.ts';
+import {
+  createTempDir,
+  listLastOperations,
+  overcast,
+  overcastJson,
+} from '../../support/command.ts';
 import { checkPullRequest, type Files } from '../../support/generated-project.ts';
 import { check, createApp, createRepository, git } from './sample-repository.ts';
 
@@ -293,5 +298,42 @@ describe('the cause of a new finding', () => {
     writeFileSync(join(directory, 'api.yml'), `# Billing\n${text}`);
     const code = result.diagnosis.find(({ fix }) => fix?.textEdits)?.code ?? '';
     await assert.rejects(applyFix(result, code), /have changed/);
+  });
+});
+
+describe('a search runs only if it can change what is shown', () => {
+  const run = (directory: string, ...options: string[]) => {
+    const { stdout } = overcast([...CHECK, ...options], directory);
+    return { stdout, count: listLastOperations().length };
+  };
+
+  it('the text needs one cause for a repeated mistake, and JSON has each', (t) => {
+    const queue = (name: string) =>
+      `  ${name}:\n    Type: AWS::SQS::Queue\n    Properties:\n      QueueName: ${name}-one\n`;
+    const base = API + ['A', 'B', 'C'].map(queue).join('');
+    const changed = { 'api.yml': base.replaceAll('-one', '-two') };
+    const directory = createRepository(t, { 'api.yml': base }, changed);
+    const [text, json] = [run(directory), run(directory, '--output', 'json')];
+    assert.match(text.stdout, /Also in api.yml:\d+, api.yml:\d+\n/);
+    assert.ok(text.count < json.count, `${text.count} of ${json.count} operations`);
+    assert.equal(JSON.parse(json.stdout).diagnosis.filter((one) => one.causedBy).length, 3);
+  });
+
+  it('the history of a repair is replayed only if it edits a resource that holds data', (t) => {
+    const write = (queue: string, node: number, topic = 'news') =>
+      `${API}  Jobs: { Type: AWS::SQS::Queue, Properties: { QueueName: ${queue} } }
+  News: { Type: AWS::SNS::Topic, Properties: { DisplayName: ${topic} } }
+  Hook:
+    Type: AWS::Lambda::Function
+    Properties: { Runtime: nodejs${node}.x, Handler: a.b, Role: !GetAtt Starter.Arn, Code: { ZipFile: x } }
+`;
+    const count = (first: string) => {
+      const directory = createRepository(t, { 'api.yml': first }, { 'api.yml': write('b', 12) });
+      git(directory, 'commit', '-qam', 'Edit the stack');
+      writeFileSync(join(directory, 'api.yml'), write('b', 22));
+      return run(directory).count;
+    };
+    const [harmless, replacing] = [count(write('b', 12, 'old')), count(write('a', 12))];
+    assert.ok(harmless < replacing, `${harmless} and ${replacing} operations`);
   });
 });

@@ -221,3 +221,104 @@ for (const [title, toFiles] of Object.entries(PIPELINES))
     assert.equal(await run(toFiles('api', 'site')), 1);
     assert.ok([0, 6].includes(await run(toFiles('site', 'api'))));
   });
+
+/** Each deploys the stacks in their order, in a way that no reader follows. */
+const UNREAD_DEPLOYERS = {
+  'a Jenkinsfile': (...names: string[]) => ({
+    Jenkinsfile: `pipeline { stages {\n${names.map((name) => `stage('${name}') { steps { sh '${deployCommand(name)}' } }\n`).join('')}} }`,
+  }),
+  'a loop in a Jenkinsfile': (...names: string[]) => ({
+    Jenkinsfile: `${JSON.stringify(names)}.each { sh "${deployCommand('$it')}" }`,
+  }),
+  'a shared workflow': (...names: string[]) => ({
+    '.github/workflows/deploy.yml': `on: push\njobs:\n${names.map((name, at) => `  job${at}:\n    uses: example/shared/.github/workflows/stack.yml@v2\n    with:\n      template: ${name}.json\n`).join('')}`,
+  }),
+  'a program': (...names: string[]) => ({
+    'deploy.py': `import boto3\nfor path in ${JSON.stringify(names.map((name) => `${name}.json`))}:\n    boto3.client('cloudformation').update_stack(TemplateBody=open(path).read())\n`,
+  }),
+};
+
+for (const [title, toFiles] of Object.entries(UNREAD_DEPLOYERS))
+  test(`the order of ${title} is not open`, async (t) => {
+    const [base, head] = [BEFORE, CHANGES.handover].map((values) => build(['api', 'site'], values));
+    const run = async (stated) =>
+      (await checkPullRequest(t, { ...base, ...stated }, { ...head, ...stated })).code;
+    assert.equal(await run(toFiles('platform', 'api', 'site')), 1);
+    assert.equal(await run(toFiles('platform', 'site', 'api')), 6);
+  });
+
+/** Each names `site.json`, or matches it. */
+const MENTIONS = {
+  'a loop over a pattern': [
+    true,
+    { 'all.sh': `for file in *.json; do\n${deployCommand('$file').replace('.json', '')}\ndone\n` },
+  ],
+  'another tool': [true, { 'ship.sh': 'ansible-playbook stack.yml -e template=site.json\n' }],
+  'a deploy command in the README': [true, { 'README.md': `    ${deployCommand('site')}\n` }],
+  'a shared workflow': [true, UNREAD_DEPLOYERS['a shared workflow']('site')],
+  'a list in the README': [false, { 'README.md': '- site.json has the site\n' }],
+  'a linter': [false, { 'ci.sh': 'cfn-lint \\\n  site.json && yamllint *.json\n' }],
+  'an action that lints': [
+    false,
+    {
+      '.github/workflows/pr.yml':
+        'on: push\njobs:\n  stacks:\n    steps:\n      - uses: example/cfn-lint-action@v2\n        with:\n          args: site.json\n',
+    },
+  ],
+  'a path filter': [
+    false,
+    {
+      '.github/workflows/pr.yml':
+        "name: stacks\non:\n  push:\n    paths:\n    - site.json\n    - '*.json'\njobs: {}\n",
+    },
+  ],
+  'an upload': [false, { 'upload.sh': 'aws s3 cp site.json s3://shop/stacks/\n' }],
+  'another directory': [
+    false,
+    { 'ship.sh': 'ansible-playbook deploy.yml -e values=settings/*.json\n' },
+  ],
+} as const;
+
+for (const [title, [mayDeploy, mention]] of Object.entries(MENTIONS))
+  test(`${title} ${mayDeploy ? 'may deploy' : 'does not deploy'} a template`, async (t) => {
+    const { files, head } = removeImportedExport(mention);
+    const { code, result } = await checkPullRequest(t, files, head);
+    assert.deepEqual(
+      [code === 6, listNewCodes(result).includes('MAY-BE-REJECTED')],
+      [!mayDeploy, !mayDeploy],
+    );
+    assert.notEqual(code, 0);
+  });
+
+/** Only `site`, which adds a rule to the listener, imports the export that the change removes. */
+function removeImportedExport(others: object) {
+  const resources = { ...createResources(), Extra: rule(7) };
+  const files = { ...splitIntoStacks(resources, { Extra: 'site' }), ...others };
+  const platform = JSON.parse(files['platform.json']);
+  const used = Object.keys(platform.Outputs).filter((id) =>
+    files['web.json'].includes(`shop-${id}"`),
+  );
+  platform.Outputs = Object.fromEntries(used.map((id) => [id, platform.Outputs[id]]));
+  return { files, head: { ...files, 'platform.json': JSON.stringify(platform, null, 2) } };
+}
+
+test('an excused conflict hides no other error, and its configuration makes it an error', async (t) => {
+  const { files, head } = removeImportedExport({});
+  const broken = { ...head, 'web.json': head['web.json'].replace('"ENABLED"', '"DISABLED"') };
+  assert.ok(
+    listNewCodes((await checkPullRequest(t, files, broken)).result).includes('TASK-CANNOT-REACH'),
+  );
+  const { result } = await checkPullRequest(t, files, head);
+  const { hint } = result.diagnosis.find(({ code }) => code === 'MAY-BE-REJECTED');
+  const stated = { 'overcast-cfn.yml': hint.slice(hint.indexOf('stacks: ')) };
+  const settled = await checkPullRequest(t, { ...files, ...stated }, { ...head, ...stated });
+  assert.ok(settled.result.diagnosis.some((one) => one.introduced && one.severity === 'error'));
+});
+
+test('the printed configuration settles an open order', async (t) => {
+  const [base, head] = [BEFORE, CHANGES.handover].map((values) => build(['api', 'site'], values));
+  const { result } = await checkPullRequest(t, base, head);
+  const { hint } = result.diagnosis.find(({ code }) => code === 'MAY-BE-REJECTED');
+  const stated = { 'overcast-cfn.yml': hint.slice(hint.indexOf('stacks: ')) };
+  assert.equal((await checkPullRequest(t, { ...base, ...stated }, { ...head, ...stated })).code, 0);
+});

@@ -4,6 +4,12 @@ import { basename } from 'node:path';
 import { type AcceptanceKey, CONFIG_FILES, memoize } from '../../../base/common/index.ts';
 import { NOT_CHECKED, omitSuffixes } from '../../../base/findings/index.ts';
 import { relative, toForwardSlashes } from '../../../base/host/index.ts';
+import {
+  type Edit,
+  listResourceEdits,
+  listStackEdits,
+  type StackVersions,
+} from '../../../deploy/checks/update-cost/stack-edits.ts';
 import { listFoundFaults } from '../../../deploy/pipeline/finding-identity.ts';
 import { canOmitPart } from '../../../deploy/planning/rejected-parts.ts';
 import type { ProjectFiles } from '../../../input/discovery/index.ts';
@@ -18,15 +24,7 @@ import {
 } from '../../../output/result/index.ts';
 import { reviewChanges } from '../inspect/review-changes.ts';
 import type { SimulatedProject } from '../inspect/source.ts';
-import {
-  digestChange,
-  type Edit,
-  listResourceEdits,
-  listStackEdits,
-  omitAllVarying,
-  omitGenerated,
-  type StackVersions,
-} from './change-digest.ts';
+import { digestChange, omitAllVarying, omitGenerated } from './change-digest.ts';
 
 export interface IdentifiedChange {
   readonly key: AcceptanceKey;

@@ -23,6 +23,7 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
     requiredStacks,
     focusedEnvironment,
     keepsBase,
+    foldsRepeats,
     context,
     base,
     baseAssembly,

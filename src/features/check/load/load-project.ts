@@ -31,6 +31,8 @@ export interface LoadedProject {
   readonly listsImages: boolean;
   /** Whether the configuration has only images and what containers get, which applies without an option. */
   readonly isOnlyLocal?: boolean;
+  /** Whether the configuration lists the environments. */
+  readonly isListed?: boolean;
   /** The `defaultEnvironment` of the configuration, if it has selected the stacks and their values. */
   readonly defaultName?: string | undefined;
 }
@@ -169,7 +171,7 @@ function configureProject(
     ([key, value]) =>
       LOCAL_KEY.test(key) || key === 'images' || JSON.stringify(value ?? {}) === '{}',
   );
-  return addGivenValues({ project, files, listsImages, isOnlyLocal }, request);
+  return addGivenValues({ project, files, listsImages, isOnlyLocal, isListed: !!listed }, request);
 }
 
 export async function discoverWithoutConfig(request: CheckRequest): Promise<LoadedProject> {

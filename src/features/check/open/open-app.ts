@@ -117,7 +117,11 @@ async function openAppOnce(
   const openExisting = async (error: UserError, cause: string): Promise<OpenedPart> => {
     const { WithheldError } = await import('./app-inputs/aws-access.ts');
     const access = error instanceof WithheldError && { access: error.access };
-    const unchecked = [{ origin: name, result: reportUnsynthesized(error, name), ...access }];
+    const { AppError } = await import('../../../deploy/targets/cdk/failure.ts');
+    const crash = error.cause instanceof AppError && { crash: error.cause.lines };
+    const unchecked = [
+      { origin: name, result: reportUnsynthesized(error, name), ...access, ...crash },
+    ];
     const hasFailed = request.synthesize !== false;
     if (!existsSync(join(shown, 'manifest.json'))) return { ...EMPTY, unchecked, hasFailed };
     const opened = await open({ target: shown, rejectsAnnotations: false });

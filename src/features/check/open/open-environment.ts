@@ -7,7 +7,10 @@ import { findUnknownScenarioNames } from '../../../deploy/seeding/unknown-names.
 import { readSecrets } from '../../../deploy/targets/secret-values.ts';
 import { readScenario } from '../../../deploy/targets/targets.ts';
 import type { Project, ProjectApp } from '../../../input/discovery/index.ts';
-import { importsExistingResources } from '../../../input/discovery/index.ts';
+import {
+  doubtBorrowedEnvironment,
+  importsExistingResources,
+} from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import { validateOptions } from '../../stacks/index.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
@@ -94,7 +97,10 @@ export async function openEnvironment(command: Command, scope?: Scope): Promise<
   const { loaded, base, request, outdir } = command;
   const names = scope?.names;
   let omissionReason: string | undefined;
-  const project = base?.head ?? loaded.project;
+  const selected = base?.head ?? loaded.project;
+  const isNamed =
+    loaded.isListed || (!scope && (request.environment ?? loaded.defaultName) !== undefined);
+  const project = isNamed ? selected : doubtBorrowedEnvironment(selected, scope !== undefined);
   const shared = toDeployRequest(project, request);
   const own = command.facts ?? readScenario(shared.scenario);
   // Facts apply to the simulation that precedes the starts.

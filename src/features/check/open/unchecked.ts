@@ -28,10 +28,14 @@ export interface PartialResult extends Omit<StackGroup, 'stacks'> {
   readonly group?: StackGroup;
   /** With Docker: all services of an update, or those that started apart from a creation. */
   readonly services?: readonly CheckedService[];
-  /** Warnings about the conflicts that the group has in another reading of the project. */
+  /** Warnings about the errors that the group has if a guess about it is wrong. */
   readonly conflicts?: readonly FindingResult[];
   /** Set if an app that calls AWS failed in a run without credentials. */
   readonly access?: MissingAccess;
+  /** The last output of an app that has failed. */
+  readonly crash?: readonly string[];
+  /** Set if the base has the same crash, and another stage synthesizes. */
+  readonly isOldCrash?: true;
 }
 
 /**

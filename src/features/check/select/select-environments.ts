@@ -4,6 +4,7 @@ import { quoteShellWord, UserError } from '../../../base/common/index.ts';
 import { join } from '../../../base/host/index.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import {
+  doubtBorrowedEnvironment,
   isSameName,
   loadAgreements,
   namesEnvironment,
@@ -204,7 +205,11 @@ async function createChecker(command: Command, first: CheckedEnvironment) {
     const unrun = apps.length < further.length && 'its CDK app is not run with --no-synth';
     const version = { ...found, project: { ...found.project, apps, unused: [] } };
     const before = base?.select(version, request);
-    const inputs = await listStackInputs(version, before, request);
+    const paired = before?.head ?? version.project;
+    const { stacks } = found.isListed ? paired : doubtBorrowedEnvironment(paired, true);
+    const inputs = (await listStackInputs(version, before, request)).filter(({ name }) =>
+      stacks.some((one) => one.name === name),
+    );
     if (inputs.length + apps.length === 0) return unrun ? skip(unrun) : EMPTY;
     const wanted = inputs.filter(
       ({ next, old }) =>

@@ -205,7 +205,7 @@ async function runGroups(selection: Selection, route: Route, opened: OpenedEnvir
         group: whole,
         result,
         ...(services && { services }),
-        ...(position === 0 && run.warnings && { conflicts: run.warnings }),
+        ...(position === 0 && run.warnings?.[0] && { conflicts: run.warnings }),
       });
       absent.push(...listAbsentServices(stacks, result));
       if (!interrupted && !lacksRuntime(result)) continue;

@@ -13,8 +13,6 @@ export type LocalInputs = Parameters<typeof createGroupDeployer>[2];
 
 export interface Route {
   readonly deploy: GroupDeployer;
-  /** Set if part of an update can wait until its reading is chosen. */
-  readonly createOpener?: GroupUpdater['createOpener'];
   /** Set if containers run apart from the deployment. */
   readonly start?: GroupStarter;
   /** Set if there is an earlier version to compare with. */
@@ -47,7 +45,7 @@ export async function selectRoute(opened: OpenedEnvironment, inputs: LocalInputs
   // Without a daemon, the change is rejected as it is without a base, which is not at fault.
   return simulated
     ? { ...route, start: createGroupStarter(opened, route.updater) }
-    : { ...route, createOpener: undefined, deploy: createGroupDeployer(workspace, shared, inputs) };
+    : { ...route, deploy: createGroupDeployer(workspace, shared, inputs) };
 }
 
 async function routeUpdate(
@@ -65,7 +63,7 @@ async function routeUpdate(
   if (mode.kind === 'revision') {
     const change = toChange(mode.base);
     const updater = await createGroupUpdater(workspace, options, inputs, change);
-    return { deploy: updater.deploy, createOpener: updater.createOpener, updater, change };
+    return { deploy: updater.deploy, updater, change };
   }
   const { createAccountUpdater, createDeployedUpdater } = await import(
     './update/update-account.ts'

@@ -52,6 +52,8 @@ interface Fault extends Omit<CommandFault, 'isNew' | 'lineText'> {
   readonly missing?: MissingFile;
   /** Whether an existing stack keeps the value of `parameter`. */
   readonly keepsValue?: boolean;
+  /** Whether nobody can rely on the command while it lacks `parameter`. */
+  readonly isDead?: boolean;
 }
 
 interface ReadCommand extends DeployCommand {
@@ -76,7 +78,8 @@ export function findCommandFaults(
     .filter((fault) => environment === undefined || !isForOther(fault, head, environment));
   const old = base && faults.length > 0 ? listFaults(base) : [];
   return faults.map((fault) => {
-    const isNew = base !== undefined && !old.some((one) => isSameFault(one, fault));
+    const isNew =
+      base !== undefined && !old.some((one) => isSameFault(one, fault) || wasDead(one, fault));
     const isKept = isNew && fault.keepsValue && declaresParameter(base, fault);
     const source = readCommandFile(head.files, fault.file).split('\n')[fault.line - 1];
     return {
@@ -125,6 +128,15 @@ function isSameFault(a: Fault, b: Fault): boolean {
   return (
     a.key === b.key &&
     (a.stackName === b.stackName || (a.file === b.file && a.template === b.template))
+  );
+}
+
+/** A change cannot break a command that never worked. */
+function wasDead(old: Fault, { file, entry, template, stackName }: Fault): boolean {
+  return (
+    old.isDead === true &&
+    [old.file, old.entry.name, old.template, old.stackName].join() ===
+      [file, entry.name, template, stackName].join()
   );
 }
 
@@ -235,10 +247,16 @@ function* checkTemplate(
   // An uploaded template is recognized only by its name.
   const isUpload =
     /^(?!file)\w+:\/\//.test(step.written) || call?.options.has('template-url') === true;
-  for (const [parameter, one] of Object.entries(declared)) {
-    if (getMember(one, 'Default') !== undefined || peers.some((peer) => mayPass(peer, parameter)))
-      continue;
-    if (parameter.startsWith('Fn::')) continue;
+  const required = Object.keys(declared).filter(
+    (name) => getMember(declared[name], 'Default') === undefined && !name.startsWith('Fn::'),
+  );
+  const creates =
+    call?.operation === 'create-stack' || call?.options.get('change-set-type')?.[0] === 'CREATE';
+  const isReplaced = all.some(
+    (one) => mayShareStack(one, step) && required.every((name) => mayPass(one, name)),
+  );
+  for (const parameter of required) {
+    if (peers.some((peer) => mayPass(peer, parameter))) continue;
     const similar = step.names.find(
       (name) => !Object.hasOwn(declared, name) && isMisspelling(name, parameter),
     );
@@ -253,6 +271,7 @@ function* checkTemplate(
       parameter,
       keepsValue,
       mayRun: isUpload,
+      isDead: !isUpload && (creates || isReplaced),
     };
   }
   if (call === undefined || isUpload) return;

@@ -8,7 +8,7 @@ import type { ProjectChoice, ProjectFiles } from '../model.ts';
 import type { Survey } from '../survey.ts';
 import type { ChosenStack } from './choose-stacks.ts';
 
-const VARIABLE =
+export const VARIABLE =
   /[$#]?\{\{? ?[^{}\s"]* ?\}\}?|\$\(\w+\)|\$[\w*@]+|%\w+%?|["'] *\+ *[\w.]+ *\+ *["']/g;
 
 /** Whether a text has the name of a file, or a computed name that fits it. A path of `other` does not count. */

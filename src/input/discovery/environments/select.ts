@@ -5,6 +5,7 @@ import { listSpecificSettings } from '../choose-settings.ts';
 import type { ChosenStack } from '../deploy/choose-stacks.ts';
 import { findEnvironmentName, isSameName, listSpellings, namesEnvironment } from '../path-words.ts';
 import type { RootTemplate } from '../root-templates.ts';
+import { markBorrowers } from './borrowed.ts';
 import { listSources } from './list-deployments.ts';
 import {
   DEFAULT_ENVIRONMENT,
@@ -143,7 +144,7 @@ export function setSelectors<One extends Stack>(
   // The default of another environment must not be checked under this name.
   const isNamed =
     selection.isNamed || stacks.some((stack) => stack.isChecked && hasOtherDefault(stack));
-  return stacks.map((stack) => {
+  const selected = stacks.map((stack): One => {
     const values = Object.fromEntries(
       listSelectors(stack.template).flatMap((selector) => {
         const value = chooseValue(selector, stack, stacks, { ...selection, isNamed });
@@ -182,6 +183,8 @@ export function setSelectors<One extends Stack>(
       }),
     };
   });
+  const borrowing = selected.filter((one, at) => one !== stacks[at]);
+  return markBorrowers(selected, borrowing, selection);
 }
 
 function hasOtherDefault({ template, values, settings }: Stack): boolean {

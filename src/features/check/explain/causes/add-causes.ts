@@ -14,6 +14,7 @@ import {
   listTemplateUses,
   type ProjectFiles,
 } from '../../../../input/discovery/index.ts';
+import { groupProblems } from '../../../../output/render/index.ts';
 import {
   type FindingResult,
   type Fix,
@@ -122,6 +123,7 @@ export async function addCauses(
   const search = { ...change, trials, faults, edits, sourceEdits };
   const causes: Cause[] = [];
   const explained = new Map<FindingResult, FindingResult>();
+  const shown = request.foldsRepeats ? groupProblems(faults).map(([first]) => first) : faults;
   const words = faults.map((one) => findMisspelledWord(one, edits, head));
   for (const [index, finding] of faults.entries()) {
     const word = words[index];
@@ -130,6 +132,7 @@ export async function addCauses(
       explained.set(finding, await correctSpelling(finding, word, all, search));
       continue;
     }
+    if (!shown.includes(finding)) continue;
     const cause = await findSolution(finding, edits, search);
     const isKept = cause !== undefined && (await hasKeepingFix(finding, cause, result, change));
     const marked = await markRestoringFix(finding, edits, change);

@@ -1,16 +1,18 @@
 import { markAge } from '../../../../deploy/pipeline/new-findings.ts';
 import type { ProjectFiles } from '../../../../input/discovery/index.ts';
 import { listChangedFiles, mayBeAppInput } from '../../../../input/discovery/index.ts';
+import type { FindingResult } from '../../../../output/result/index.ts';
 import type { AccountAnnotator } from '../annotate.ts';
 
 const DOCUMENT = /\.(md|rst|adoc)$|(^|\/)(?!requirements|constraints)[^/]*\.txt$/i;
 
-/** An app that was not synthesized is no new finding, unless the change touches its files. */
+/** An app that was not synthesized is no new finding, unless the change touches its files and its crash is new. */
 export const markUntouchedApp: AccountAnnotator = (
-  { app, group },
+  { app, group, isOldCrash },
   _checked,
   { base, loaded, request },
 ) => {
+  if (isOldCrash) return markOld;
   if (!base || group || !app || app.directory.startsWith('..')) return undefined;
   const { files: head } = loaded;
   // An app that ran and failed can have read any file.
@@ -21,8 +23,12 @@ export const markUntouchedApp: AccountAnnotator = (
   if (!head.paths.some(isInput) || listChangedFiles(base.files, head, isInput).length > 0)
     return undefined;
   if (hasRun && !editsUnreadDocuments(base.files, head)) return undefined;
-  return (finding) => (finding.code === 'APP-NOT-SYNTHESIZED' ? markAge(finding, true) : finding);
+  return markOld;
 };
+
+function markOld(finding: FindingResult): FindingResult {
+  return finding.code === 'APP-NOT-SYNTHESIZED' ? markAge(finding, true) : finding;
+}
 
 /** An app can read a document, such as a file with its version. */
 function editsUnreadDocuments(base: ProjectFiles, head: ProjectFiles): boolean {

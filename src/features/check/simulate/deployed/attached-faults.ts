@@ -1,29 +1,14 @@
+import { keepAttachments } from '../../../../deploy/planning/attachments-only.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import type { Outcome } from '../../../../deploy/requests/outcomes.ts';
-import type { Project, ProjectFiles } from '../../../../input/discovery/index.ts';
 import { type FindingResult, isNewError } from '../../../../output/result/index.ts';
 import { selectOutcomes } from '../results/select-outcomes.ts';
-import { type GroupDeployer, runGroup } from '../update/run-group.ts';
-import { keepAttachments } from './attachments-only.ts';
-import { type GroupRun, isInterrupted, listOwnFindings, listProblems } from './guessed-links.ts';
+import { runGroup } from '../update/run-group.ts';
+import { type GroupContext, type GroupRun, isInterrupted, listOwnFindings } from './group-run.ts';
+import { listProblems } from './guessed-links.ts';
 import { describeProblem } from './unused-stacks.ts';
 
 // Keeps an old fault in a stack that only adds to what a service uses from affecting that service.
-
-/** What the runs of one group share. */
-export interface GroupContext {
-  readonly project: Project;
-  readonly files: ProjectFiles;
-  readonly deploy: GroupDeployer;
-  /** The stacks of the base, if there is one. */
-  readonly before: readonly LinkedTarget[] | undefined;
-  /** The templates that a command deploys or the configuration lists, in either version. */
-  readonly stated: readonly string[];
-  /** Whether an account says which stacks are deployed. */
-  readonly hasFacts: boolean;
-  /** Whether its template, its nested templates or its values differ from those of the base. */
-  isChanged(stack: LinkedTarget): boolean;
-}
 
 /**
  * Runs a group again with only the attachments of each such stack, and then without the stack. Its

@@ -2,16 +2,17 @@
 
 import { memoizeWeakly } from '../../../../base/common/index.ts';
 import { selectAffectedStacks } from '../../../../deploy/planning/affected-stacks.ts';
-import {
-  isListedDependency,
-  type LinkedTarget,
-} from '../../../../deploy/planning/parameter-sources.ts';
-import { findRootName } from '../../../../deploy/planning/placeholder-survey.ts';
-import type { Outcome } from '../../../../deploy/requests/index.ts';
+import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import type { Project, ProjectChoice } from '../../../../input/discovery/index.ts';
-import type { FindingResult } from '../../../../output/result/index.ts';
 import type { StackGroup } from '../../open/stack-groups.ts';
 import { type GroupDeployer, runGroup } from '../update/run-group.ts';
+import {
+  addDependencies,
+  type GroupRun,
+  isInterrupted,
+  listOwnFindings,
+  type Stacks,
+} from './group-run.ts';
 import { describeProblem } from './unused-stacks.ts';
 
 const listOptional = memoizeWeakly(({ stacks }: Project): readonly string[] =>
@@ -51,33 +52,12 @@ function omitLinks(
   );
 }
 
-/** Keeps the order of `all`. */
-export function addDependencies(
-  stacks: readonly LinkedTarget[],
-  all: readonly LinkedTarget[],
-): readonly LinkedTarget[] {
-  const needed = new Set(stacks);
-  for (const stack of needed)
-    for (const other of all) if (isListedDependency(stack, other)) needed.add(other);
-  return all.filter((stack) => needed.has(stack));
-}
-
-export interface GroupRun {
-  readonly stacks: readonly LinkedTarget[];
-  readonly outcomes: readonly Outcome[];
-  readonly choices: readonly ProjectChoice[];
-  /** The names of the stacks that are taken as not deployed. */
-  readonly undeployed?: readonly string[];
-  /** The conflicts that another reading of the project has. */
-  readonly warnings?: readonly FindingResult[];
-}
-
 /**
  * Runs a group. Placeholders replace the guessed links to a stack that only they need and that is
  * not stable, and those of a stack that has fewer errors without them. The problem is then listed.
  */
 export async function runWithGuesses(
-  { stacks }: StackGroup,
+  stacks: Stacks,
   deploy: GroupDeployer,
   project: Project,
 ): Promise<GroupRun> {
@@ -146,20 +126,6 @@ async function omitHarmfulLinks(
 
 function hasGuess({ parameterSources = {} }: LinkedTarget): boolean {
   return Object.values(parameterSources).some(({ isGuess }) => isGuess);
-}
-
-export function isInterrupted(outcomes: readonly Outcome[]): boolean {
-  return outcomes.some(({ interrupted }) => interrupted);
-}
-
-/** Includes those of its nested stacks. */
-export function listOwnFindings(
-  { stacks, outcomes }: GroupRun,
-  root: LinkedTarget,
-): readonly FindingResult[] {
-  return outcomes
-    .flatMap(({ result }) => result.diagnosis)
-    .filter(({ stackName }) => findRootName(stackName, stacks) === root.stackName);
 }
 
 function listErrors(run: GroupRun, root: LinkedTarget): readonly string[] {

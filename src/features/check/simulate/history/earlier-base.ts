@@ -1,6 +1,6 @@
 // A stack that is invalid in the base, or whose update to it failed, is deployed as in an earlier commit.
 
-import { isGuess, UserError } from '../../../../base/common/index.ts';
+import { editsData } from '../../../../deploy/checks/update-cost/stack-edits.ts';
 import {
   createAncestorWarning,
   createBaseWarning,
@@ -8,9 +8,8 @@ import {
   listFailedUpdates,
   selectInheritedFaults,
 } from '../../../../deploy/pipeline/base-failure.ts';
-import { type BaseRun, isBaseNote } from '../../../../deploy/pipeline/new-findings.ts';
+import { isBaseNote } from '../../../../deploy/pipeline/new-findings.ts';
 import type { Outcome } from '../../../../deploy/requests/index.ts';
-import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 import {
   type FindingResult,
   findOwningStack,
@@ -19,81 +18,26 @@ import {
   isUpdateCost,
   type ResultDocument,
 } from '../../../../output/result/index.ts';
-import {
-  deployEachStack,
-  listWithDependencies,
-  omitInvalid,
-  omitStacks,
-} from '../../../stacks/index.ts';
-import type { BaseRevision } from '../../load/base-revision.ts';
+import { deployEachStack, omitInvalid, omitStacks } from '../../../stacks/index.ts';
 import type { GroupBase } from '../../open/open-base.ts';
-import type { Ancestors } from './ancestors.ts';
-
-/** The versions of a group's stacks that are taken as deployed. */
-export interface DeployedVersions {
-  readonly base: GroupBase;
-  /** One for each stack that differs from the named base. */
-  readonly warnings: readonly FindingResult[];
-  /** Returns the faults that the named base has as an update of these versions. */
-  listUpdates?(): Promise<readonly BaseRun[]>;
-}
-
-export interface Attempt extends DeployedVersions {
-  readonly outcome: Outcome;
-  readonly invalid: readonly InvalidBase[];
-  /** The ancestor that stood in for the invalid stacks. */
-  readonly commit?: string;
-}
-
-/** The change of one group of stacks. */
-export interface GroupChange {
-  /** The name of the base. */
-  readonly target: string;
-  readonly base: GroupBase;
-  readonly head: readonly StackTarget[];
-  readonly hasApp: boolean;
-  readonly ancestors: Ancestors;
-  readonly history: SharedHistory;
-  /** Set if no update to the base is in doubt. */
-  readonly keepsBase: boolean;
-  note(text: string): void;
-  /** Whether the configuration of the base accepts a fault, with which the team has then deployed. */
-  isAccepted(error: FindingResult): boolean;
-  open(ancestor: BaseRevision): Promise<GroupBase>;
-  /** @param needsValid - Stops at an invalid base, instead of creating its stacks */
-  update(deployed: DeployedVersions, needsValid?: boolean): Promise<Attempt>;
-  /** Omits the stacks that an update between two earlier versions cannot affect or need. */
-  selectReached(from: GroupBase, to: readonly StackTarget[]): readonly StackTarget[];
-  /** Simulates an update between two earlier versions. */
-  replay(from: GroupBase, to: readonly StackTarget[]): Promise<Outcome>;
-}
-
-/** A stack that still has the version of a commit, and the update that it did not get. */
-interface FailedUpdate extends InvalidBase {
-  readonly commit: string;
-}
-
-interface Replay {
-  readonly deployed: GroupBase;
-  /** The stacks that lack the latest version. */
-  readonly failed: readonly FailedUpdate[];
-  /** Those of the last update, if it had the same stacks as the change. */
-  readonly outcomes?: readonly Outcome[];
-}
-
-/** What the readings of one group share. */
-export interface SharedHistory {
-  /** The replay of all listed commits, for a change that is not blocked. */
-  replay?: Promise<Replay | 'interrupted' | undefined>;
-}
+import {
+  type Attempt,
+  type FailedUpdate,
+  type GroupChange,
+  isAbout,
+  listNames,
+  mixBases,
+  openAncestor,
+  openVersion,
+  type Replay,
+  replayCommits,
+} from './replay.ts';
 
 /** A reason to believe that an update to the base has failed, and that the result depends on it. */
 interface Doubt {
   readonly commits: readonly string[];
   /** Set if the change undoes these commits, which shows that even an uncertain fault was real. */
   readonly isRevert?: true;
-  /** Set if the commits have been replayed. */
-  readonly replay?: SharedHistory['replay'];
   /** Returns the failed updates that still count, given the result from the versions before them. */
   confirm(result: ResultDocument, failed: readonly FailedUpdate[]): readonly FailedUpdate[];
 }
@@ -101,29 +45,17 @@ interface Doubt {
 type Suspicion = Promise<Doubt | 'interrupted' | undefined>;
 type Suspector = (attempt: Attempt, change: GroupChange) => Suspicion;
 
-/** An update, and the work that only matters if its result is reported. */
-export interface OpenUpdate {
-  readonly outcome: Outcome;
-  /** Adds what failed updates have yet to delete. Returns undefined if the outcome stands. */
-  complete?(): Promise<Outcome | undefined>;
-}
-
 /** Updates what is deployed, as far as the history shows. The history is read only in doubt. */
-export async function updateDeployed(change: GroupChange): Promise<OpenUpdate> {
+export async function updateDeployed(change: GroupChange): Promise<Outcome> {
   const attempt = await updateValidBase(change);
   const { outcome } = attempt;
   const { result, interrupted } = outcome;
-  if (interrupted) return { outcome };
-  if (result.diagnosis.some(isNewFault) && attempt.base.stacks.length > 0)
-    return { outcome: await updateBlocked(attempt, change) };
-  if (result.base?.createdInstead)
-    return { outcome: (await updateIfInDoubt(attempt, [suspectRevert], change)) ?? outcome };
-  const mayRepair =
-    result.diagnosis.some(isBaseNote) && result.stacks.some(({ changes }) => changes > 0);
-  return {
-    outcome,
-    ...(mayRepair && { complete: () => updateIfInDoubt(attempt, [suspectPendingLoss], change) }),
-  };
+  const faults = result.diagnosis.filter(isNewFault);
+  // The run without the spare stack follows.
+  if (interrupted || faults.some(change.isExcused)) return outcome;
+  if (faults.length > 0 && attempt.base.stacks.length > 0) return updateBlocked(attempt, change);
+  const suspector = result.base?.createdInstead ? suspectRevert : suspectPendingLoss;
+  return (await updateIfInDoubt(attempt, [suspector], change)) ?? outcome;
 }
 
 /** Returns undefined if the base stands. */
@@ -157,33 +89,32 @@ async function updateBlocked(attempt: Attempt, change: GroupChange): Promise<Out
 }
 
 /** A failed update has not yet deleted or replaced anything. Its repair does, or fails for another of its faults. */
-async function suspectPendingLoss({ outcome }: Attempt, change: GroupChange): Suspicion {
-  const { history, ancestors, hasApp, head } = change;
-  const commits = ancestors.list(hasApp);
+async function suspectPendingLoss(
+  { outcome: { result } }: Attempt,
+  change: GroupChange,
+): Suspicion {
+  const { ancestors, hasApp, head, base } = change;
+  const notes = result.diagnosis.filter(isBaseNote);
+  const mayRepair = notes.length > 0 && result.stacks.some(({ changes }) => changes > 0);
+  const commits = mayRepair ? ancestors.list(hasApp) : [];
   if (commits.length === 0) return undefined;
-  let replay = history.replay;
-  if (replay === undefined) {
-    const created = await change.replay({ stacks: [], unreadable: [] }, head);
-    if (created.interrupted) return 'interrupted';
-    const remains = ({ code, logicalId }: FindingResult): boolean =>
-      created.result.diagnosis.some((one) => one.code === code && one.logicalId === logicalId);
-    if (outcome.result.diagnosis.filter(isBaseNote).every(remains)) return undefined;
-    replay = replayCommits({ commits }, change);
-    history.replay = replay.then((one) =>
-      typeof one === 'object' ? { deployed: one.deployed, failed: one.failed } : one,
-    );
-    await history.replay;
+  const created = await change.replay({ stacks: [], unreadable: [] }, head);
+  if (created.interrupted) return 'interrupted';
+  const remains = ({ code, logicalId }: FindingResult): boolean =>
+    created.result.diagnosis.some((one) => one.code === code && one.logicalId === logicalId);
+  if (notes.every(remains)) return undefined;
+  for (const commit of commits) {
+    const { stacks: before = [] } = (await openVersion(commit, change)) ?? {};
+    if (editsData({ before, after: base.stacks })) return { commits, confirm: confirmLoss };
   }
-  return {
-    commits,
-    replay,
-    confirm({ diagnosis: found }, failed) {
-      const losesData = found.some((one) => isNewFault(one) && one.code === 'DATA-LOSS');
-      const errors = found.filter(({ severity }) => severity === 'error');
-      return losesData || (errors.length > 0 && !errors.some(isNewError)) ? failed : [];
-    },
-  };
+  return undefined;
 }
+
+const confirmLoss: Doubt['confirm'] = ({ diagnosis }, failed) => {
+  const losesData = diagnosis.some((one) => isNewFault(one) && one.code === 'DATA-LOSS');
+  const errors = diagnosis.filter(({ severity }) => severity === 'error');
+  return losesData || (errors.length > 0 && !errors.some(isNewError)) ? failed : [];
+};
 
 /**
  * Checks a repair as a creation if its update fails, AWS could never have created its base, and no
@@ -317,7 +248,7 @@ async function suspectRollback(attempt: Attempt, change: GroupChange): Suspicion
   const last =
     hasOldFault || commits.length === 1
       ? undefined
-      : await replayCommits({ commits: commits.slice(0, 1) }, change);
+      : await replayCommits(commits.slice(0, 1), change);
   if (last === 'interrupted') return last;
   return last?.failed.length === 0 ? undefined : { commits, confirm: (_, failed) => failed };
 }
@@ -328,11 +259,11 @@ async function updateAfterReplay(
   doubt: Doubt,
   change: GroupChange,
 ): Promise<Outcome | undefined> {
-  const replayed = await (doubt.replay ?? replayCommits(doubt, change));
+  const replayed = await replayCommits(doubt.commits, change, doubt.isRevert);
   if (replayed === 'interrupted') return { ...attempt.outcome, interrupted: true };
   if (replayed === undefined) return undefined;
   let failed: readonly FailedUpdate[] = replayed.failed.filter((one) =>
-    change.head.some((stack) => isAbout(one, stack)),
+    [...change.head, ...attempt.base.stacks].some((stack) => isAbout(one, stack)),
   );
   while (failed.length > 0) {
     const next = await updateBefore(attempt, { ...replayed, failed }, change);
@@ -341,11 +272,6 @@ async function updateAfterReplay(
     failed = confirmed;
   }
   return undefined;
-}
-
-/** AWS may still have offered what it has retired since, and a guess can be wrong. */
-function isCertain({ firstCreationOnly, restsOn = [] }: FindingResult): boolean {
-  return !firstCreationOnly && !restsOn.some(isGuess);
 }
 
 /** Takes a stack from before its failed update only if the change can be deployed from there. */
@@ -385,94 +311,24 @@ async function updateBefore(
 ): Promise<Outcome> {
   const { head, target, update } = change;
   const names = listNames(failed);
+  const mixed = mixBases(base, deployed, names, head);
+  const has = (stacks: GroupChange['head'], name: string) =>
+    stacks.some((one) => one.stackName === name);
+  // A stack that was never created and that the change lacks has left its place to these.
+  const restored = head.flatMap(({ stackName }) => (has(base.stacks, stackName) ? [] : stackName));
   const warnings = [
     ...others.filter(({ stackName }) => !names.includes(stackName)),
-    ...failed.flatMap(({ stackNames, commit }) =>
-      stackNames.map((name) => createAncestorWarning(name, failed, target, commit)),
+    ...failed.flatMap(({ stackNames: [name = ''], commit }) =>
+      (has(head, name) ? [name] : restored.slice(0, 1)).map((stackName) => ({
+        ...createAncestorWarning(name, failed, target, commit),
+        stackName,
+      })),
     ),
   ];
-  const mixed = mixBases(base, deployed, names, head);
-  const listUpdates = async () =>
-    selectInheritedFaults(outcomes ?? (await replayBase(mixed, change)), outcome);
+  const listUpdates = async () => selectInheritedFaults(outcomes, outcome);
   return (await update({ base: mixed, warnings, listUpdates })).outcome;
 }
 
 function replayBase(from: GroupBase, change: GroupChange): Promise<readonly Outcome[]> {
   return deployEachStack(change.base.stacks, (to) => change.replay(from, to));
-}
-
-/** Updates the earliest commit to each later one, and then to the base. A failed stack rolls back. */
-async function replayCommits(
-  { commits, isRevert }: Omit<Doubt, 'confirm'>,
-  change: GroupChange,
-): Promise<Replay | 'interrupted' | undefined> {
-  const counts = (error: FindingResult): boolean =>
-    isRevert ?? (isCertain(error) && !change.isAccepted(error));
-  let state: Replay | undefined;
-  for (const [at, commit] of [...commits.entries()].reverse()) {
-    const deployed = state?.deployed ?? (await openAncestor(commit, change));
-    const later = commits[at - 1];
-    const next = deployed && (later ? await openAncestor(later, change) : change.base);
-    if (!deployed || !next) return undefined;
-    const outcomes = await deployEachStack(change.selectReached(deployed, next.stacks), (to) =>
-      change.replay(deployed, to),
-    );
-    if (outcomes.some(({ interrupted }) => interrupted)) return 'interrupted';
-    // A failure that the earlier version has too does not stop a check.
-    const blocked = outcomes
-      .flatMap(({ result }) => listFailedUpdates(result))
-      .filter(({ result }) => result.diagnosis.some((one) => isNewError(one) && counts(one)));
-    const before = state?.failed ?? [];
-    const failed = [...next.unreadable, ...blocked].flatMap(({ stackNames, result }) =>
-      stackNames.map((stackName) => ({
-        stackNames: [stackName],
-        result,
-        commit: before.find((one) => isAbout(one, { stackName }))?.commit ?? commit,
-      })),
-    );
-    const versions = [...next.stacks, ...change.head];
-    state = { failed, outcomes, deployed: mixBases(next, deployed, listNames(failed), versions) };
-  }
-  return state;
-}
-
-/** @returns undefined if the commit cannot be reproduced */
-async function openAncestor(commit: string, change: GroupChange): Promise<GroupBase | undefined> {
-  const ancestor = change.ancestors.open(commit);
-  if (ancestor === undefined) return undefined;
-  try {
-    const opened = await change.open(ancestor);
-    const isComplete = !opened.access?.isCause && (await ancestor.listUnreproduced()).length === 0;
-    return isComplete ? opened : undefined;
-  } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-    change.note(`base: An earlier commit cannot be used. ${error.message}`);
-    return undefined;
-  }
-}
-
-/** Takes only the named stacks from the ancestor, and those that could not deploy without them. */
-function mixBases(
-  base: GroupBase,
-  ancestor: GroupBase,
-  names: readonly string[],
-  head: readonly StackTarget[],
-): GroupBase {
-  const kept = omitInvalid(base.stacks, names, head);
-  const others = base.unreadable.filter((one) => !one.stackNames.some((it) => names.includes(it)));
-  const isOpen = (name: string) =>
-    !kept.some(({ stackName }) => stackName === name) && !listNames(others).includes(name);
-  const older = ancestor.stacks.filter(({ stackName }) => isOpen(stackName));
-  return {
-    stacks: listWithDependencies([...kept, ...older], []),
-    unreadable: [...others, ...ancestor.unreadable.filter((one) => one.stackNames.some(isOpen))],
-  };
-}
-
-function listNames(bases: readonly InvalidBase[]): readonly string[] {
-  return bases.flatMap(({ stackNames }) => stackNames);
-}
-
-function isAbout({ stackNames }: InvalidBase, { stackName }: { readonly stackName: string }) {
-  return stackNames.includes(stackName);
 }

@@ -3,6 +3,7 @@ import { describesAccount } from '../../../../deploy/pipeline/unread-facts.ts';
 import type { Outcome } from '../../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
+import type { FindingResult } from '../../../../output/result/index.ts';
 import {
   deployEachStack,
   deployEphemeral,
@@ -18,8 +19,15 @@ import {
   type SimulationInputs,
 } from '../reuse/reuse-outcomes.ts';
 
-/** Deploys stacks in a new throwaway account. */
-export type GroupDeployer = (stacks: readonly StackTarget[]) => Promise<Outcome>;
+/**
+ * Deploys stacks in a new throwaway account.
+ *
+ * @param isExcused - Selects the errors that are no reason to read the history
+ */
+export type GroupDeployer = (
+  stacks: readonly StackTarget[],
+  isExcused?: (error: FindingResult) => boolean,
+) => Promise<Outcome>;
 
 export function createGroupDeployer(
   workspace: Workspace,

@@ -1,6 +1,8 @@
+import { memoize } from '../../../../base/common/index.ts';
 import { leadsOutside, relative } from '../../../../base/host/index.ts';
 import { annotateFindings } from '../../../../deploy/documents/finding-list.ts';
 import { selectAffectedStacks } from '../../../../deploy/planning/affected-stacks.ts';
+import { keepAttachments } from '../../../../deploy/planning/attachments-only.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import {
   type CheckRequest,
@@ -12,7 +14,11 @@ import type { getObservedCalls, Purpose } from '../../../../deploy/requests/purp
 import { isSameStack } from '../../../../deploy/targets/base-targets.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
-import { findOwningStack, markUnchecked } from '../../../../output/result/index.ts';
+import {
+  type FindingResult,
+  findOwningStack,
+  markUnchecked,
+} from '../../../../output/result/index.ts';
 import {
   type ComparedUpdate,
   type Deploy,
@@ -28,15 +34,14 @@ import { type GroupBase, type OpenedBase, openBaseStacks } from '../../open/open
 import type { StackGroup } from '../../open/stack-groups.ts';
 import type { MissingAccess, PartialResult } from '../../open/unchecked.ts';
 import { describeStack, readsFiles } from '../../select/environment-inputs.ts';
-import { keepAttachments } from '../deployed/attachments-only.ts';
 import type { Ancestors } from '../history/ancestors.ts';
+import { updateDeployed } from '../history/earlier-base.ts';
 import {
   type Attempt,
+  createHistory,
   type DeployedVersions,
-  type OpenUpdate,
-  type SharedHistory,
-  updateDeployed,
-} from '../history/earlier-base.ts';
+  type History,
+} from '../history/replay.ts';
 import { markRun } from '../results/mark-run.ts';
 import { locateRemovedResources } from '../results/removed-resources.ts';
 import { reuseUpdate } from '../reuse/reuse-updates.ts';
@@ -61,8 +66,6 @@ export interface UpdatedStacks {
 
 export interface GroupUpdater {
   readonly deploy: GroupDeployer;
-  /** Like `deploy`, for the readings of one group. They share what its history shows. */
-  createOpener?(): (stacks: readonly StackTarget[]) => Promise<OpenUpdate>;
   /** Returns the latest update of a stack that has the most other stacks. Only set before starts. */
   findUpdate(stack: StackTarget): UpdatedStacks | undefined;
   /** Like `deploy`, for other versions of a group's stacks and with other options. */
@@ -93,7 +96,8 @@ interface GroupUpdate {
   readonly head: readonly StackTarget[];
   readonly options: ResolvedDeploy;
   readonly isReplay?: boolean;
-  readonly history: SharedHistory;
+  readonly history: History;
+  isExcused(error: FindingResult): boolean;
   /** Receives the versions with which each stack's services start. */
   readonly updates: Map<StackTarget, UpdatedStacks>;
 }
@@ -110,36 +114,21 @@ export async function createGroupUpdater(
   const getBase = (group: StackGroup | undefined): GroupBase =>
     (group && bases.groups.get(group)) ?? NO_BASE;
   const updates = new Map<StackTarget, UpdatedStacks>();
-  const open = (
+  const getHistory = memoize((_group: StackGroup | undefined) => createHistory());
+  const update = (
     group: StackGroup | undefined,
     head: readonly StackTarget[],
     options: ResolvedDeploy,
-    history: SharedHistory = {},
-  ): Promise<OpenUpdate> =>
-    updateGroup({
-      history,
-      workspace,
-      change,
-      inputs,
-      group,
-      named: getBase(group),
-      head,
-      options,
-      updates,
-    });
-  const update = async (...inputs: Parameters<typeof open>): Promise<Outcome> => {
-    const { outcome, complete } = await open(...inputs);
-    return (await complete?.()) ?? outcome;
+    isExcused: GroupUpdate['isExcused'] = () => false,
+  ): Promise<Outcome> => {
+    const own = { group, named: getBase(group), history: getHistory(group), head, isExcused };
+    return updateGroup({ ...own, workspace, change, inputs, options, updates });
   };
   return {
-    createOpener() {
-      const history: SharedHistory = {};
-      return (stacks) => open(findGroup(groups, stacks), stacks, shared, history);
-    },
     getBaseStacks: (group) => getBase(group).stacks,
     findUpdate: (stack) => updates.get(stack),
     update,
-    deploy: (stacks) => update(findGroup(groups, stacks), stacks, shared),
+    deploy: (stacks, isExcused) => update(findGroup(groups, stacks), stacks, shared, isExcused),
     compareUnchecked({ result, ...part }) {
       const before = bases.unchecked.map((one) => one.result);
       const marked = markRun(result, before, listDirectories(change));
@@ -154,23 +143,18 @@ export async function createGroupUpdater(
   };
 }
 
-async function updateGroup(update: GroupUpdate): Promise<OpenUpdate> {
+async function updateGroup(update: GroupUpdate): Promise<Outcome> {
   const { change, group, named, options } = update;
   // A base that lacks access is not invalid, so no ancestor can stand for it.
-  const { outcome, complete }: OpenUpdate =
+  const outcome =
     group && options.onlyNew && !named.access?.isCause
       ? await updateFromHistory(update, group)
-      : await updateFrom({ base: named, warnings: [] }, update);
-  const explain = (one: Outcome): Outcome =>
-    explainAccess(one, change.base.revision.name, named.access);
-  return {
-    outcome: explain(outcome),
-    ...(complete && { complete: () => complete().then((one) => one && explain(one)) }),
-  };
+      : (await updateFrom({ base: named, warnings: [] }, update)).outcome;
+  return explainAccess(outcome, change.base.revision.name, named.access);
 }
 
 /** Updates the named base, or the ancestor that is deployed in its place. */
-function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<OpenUpdate> {
+function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<Outcome> {
   const { change, inputs, named, head, options } = update;
   return updateDeployed({
     target: change.base.revision.name,
@@ -179,6 +163,7 @@ function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<Open
     hasApp: group.app !== undefined,
     ancestors: change.earlier,
     history: update.history,
+    isExcused: update.isExcused,
     keepsBase: change.request.keepsBase === true,
     note: (text) => options.note?.(text),
     selectReached: (from, to) =>
@@ -199,8 +184,14 @@ function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<Open
       return narrowBase(opened.groups.get(group) ?? NO_BASE, group, head);
     },
     update: (deployed, needsValid) => updateFrom(deployed, update, needsValid),
-    async replay(base, next) {
-      const earlier = { ...update, head: next, options: toControlRequest(options), isReplay: true };
+    async replay(base, next, stacks = group.stacks) {
+      const earlier = {
+        ...update,
+        group: { ...group, stacks },
+        head: next,
+        options: toControlRequest(options),
+        isReplay: true,
+      };
       return (await updateFrom({ base, warnings: [] }, earlier)).outcome;
     },
   });
@@ -322,7 +313,7 @@ export function findGroup(
 ): StackGroup | undefined {
   const find = (isSame: (a: StackTarget, b: StackTarget) => boolean): StackGroup | undefined =>
     groups.find((one) => stacks.every((stack) => one.stacks.some((own) => isSame(own, stack))));
-  // Another reading of a group deploys copies of its stacks.
+  // An order or an omission makes copies of the stacks.
   return (
     find(Object.is) ??
     find((a, b) => a.stackName === b.stackName && a.template.file === b.template.file)

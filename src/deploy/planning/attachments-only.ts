@@ -1,12 +1,7 @@
-import {
-  getMember,
-  getOwnMember,
-  type JsonValue,
-  toObject,
-} from '../../../../base/common/index.ts';
-import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
-import { isAttachingType } from '../../../../input/discovery/index.ts';
-import { listReferencedNames, viewTemplate } from '../../../../input/language/index.ts';
+import { getMember, getOwnMember, type JsonValue, toObject } from '../../base/common/index.ts';
+import { isAttachingType } from '../../input/discovery/index.ts';
+import { listReferencedNames, viewTemplate } from '../../input/language/index.ts';
+import type { LinkedTarget } from './parameter-sources.ts';
 
 // Reduces a stack to the resources that add to other stacks.
 
