@@ -114,6 +114,8 @@ export const SUITES = {
       ...under('test/integration/check/', 'judged-starts', 'watched-starts', 'faulty-stack-starts'),
       ...under('test/integration/prediction/', 'containers', 'watched-failures'),
       'test/integration/finding-samples/missing-images',
+      'test/integration/finding-samples/validated',
+      'test/simulation/check-laws/certainty',
       'test/integration/stacks/project-containers',
       'test/integration/stacks/arm-daemon',
       'test/integration/check/dockerfile-steps',

@@ -3,10 +3,14 @@ import { checkStatic, type SchemaViolation } from '../../cloudformation/properti
 import type { Registry, TypeFacts } from '../../cloudformation/schemas/index.ts';
 import type { ImageProfiles } from '../../input/images/index.ts';
 import type { ResourceModel, StackModel } from '../../input/language/index.ts';
+import { isSynthesized } from '../../input/language/index.ts';
 import type { Template } from '../../input/template/index.ts';
 
 export interface LintResource
-  extends Pick<ResourceModel, 'logicalId' | 'type' | 'properties' | 'dependsOn'> {
+  extends Pick<
+    ResourceModel,
+    'logicalId' | 'type' | 'properties' | 'dependsOn' | 'constructPath' | 'isFromCdk'
+  > {
   /** Set for a resource of another stack, whose `logicalId` is `<stack>/<logical ID>`. */
   readonly remote?: RemoteDeclaration;
 }
@@ -50,6 +54,7 @@ export function checkResources(
   return resources.flatMap((resource) => {
     const facts = registry.facts(resource.type);
     if (facts === undefined) return [];
-    return [{ resource, facts, ...checkStatic(facts, resource.properties, placeholders) }];
+    const checked = checkStatic(facts, resource.properties, placeholders, isSynthesized(resource));
+    return [{ resource, facts, ...checked }];
   });
 }

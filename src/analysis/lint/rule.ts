@@ -10,6 +10,7 @@ import type { CheckedResource, ImageKnowledge, LintResource } from './check-reso
  * - `request`: every command that submits a template.
  * - `preflight`, then `template`: `validate`, and `diff` and `deploy` when they explain a failure.
  *   Every resource counts as new.
+ * - `advice`: `check`, for the warnings of those rules that no operation shows.
  * - `validate`: `validate` only, taking the saved state into account.
  * - `rejected`: `validate`, on the literal properties of a template that does not compile.
  * - `plan`: every planned deployment, whatever its outcome.
@@ -19,6 +20,7 @@ export type LintPass =
   | 'request'
   | 'preflight'
   | 'template'
+  | 'advice'
   | 'validate'
   | 'rejected'
   | 'plan'
@@ -74,6 +76,8 @@ export interface LintInput
       | 'preflightPath'
       | 'preflightSpan'
     > {
+  /** Whether a plan also gets the warnings of the `advice` pass. */
+  readonly givesAdvice?: boolean;
   readonly model: LintModel;
   /** Set by `runLintPass`. */
   readonly pass?: LintPass;

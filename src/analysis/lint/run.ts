@@ -165,10 +165,21 @@ export function lintPlan(
     );
   return [
     ...runLintPass('plan', input),
+    ...(input.givesAdvice ? listAdvice(input, registry) : []),
     ...runSortedPass('changes', { ...input, checked }).filter(
       ({ logicalId }) => logicalId === null || isChanged(logicalId),
     ),
   ];
+}
+
+/** Checks only the resources that these rules read, because the schemas take most of the time. */
+function listAdvice(input: LintInput, registry: Registry): readonly RawFinding[] {
+  const { getLinkedModel, ...own } = input;
+  const services = filterByType(Object.values(input.model.resources), 'AWS::ECS::Service');
+  const checked = checkResources(services, registry, input.model.invented);
+  return runSortedPass('advice', { ...own, checked }).filter(
+    ({ severity }) => severity === 'warning',
+  );
 }
 
 function runSortedPass(pass: LintPass, input: LintInput): readonly RawFinding[] {

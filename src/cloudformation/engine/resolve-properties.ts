@@ -11,6 +11,7 @@ import { append, createAssumptionEvent } from '../../base/events/index.ts';
 import {
   findLateReferences,
   isCustomType,
+  isSynthesized,
   type ReferenceResolver,
   replaceDynamicReferences,
   resolve,
@@ -78,6 +79,7 @@ export function resolveResourceProperties(
     const { properties, violations, omittedPaths } = checkProperties(facts, expanded, {
       written: model.properties,
       invented: listResourcePlaceholders(stack, resource),
+      isSynthesized: isSynthesized(model),
       isOpen: (value) => isUntypedAttribute(value, stack, context),
     });
     const failure = formatPropertyFailure(logicalId, facts, violations);

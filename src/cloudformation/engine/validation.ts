@@ -1,4 +1,5 @@
 /** Pre-deployment validation (CloudFormation rules R40 to R43). */
+
 import {
   type Environment,
   type JsonObject,
@@ -7,6 +8,7 @@ import {
 } from '../../base/common/index.ts';
 import { NAME_CONFLICT, type ValidationError } from '../../base/events/index.ts';
 import type { ResourceModel, StackModel } from '../../input/language/index.ts';
+import { isSynthesized } from '../../input/language/index.ts';
 import {
   findEarlyViolations,
   findValidatedName,
@@ -60,11 +62,13 @@ export function validateOperation({
 }
 
 function findPropertyErrors(
-  { logicalId, type, properties }: ResourceModel,
+  resource: ResourceModel,
   facts: TypeFacts,
   { invented }: StackModel,
 ): readonly ValidationError[] {
-  return findEarlyViolations(facts, properties, invented).map(({ message, path, detail }) => ({
+  const { logicalId, type, properties } = resource;
+  const violations = findEarlyViolations(facts, properties, invented, isSynthesized(resource));
+  return violations.map(({ message, path, detail }) => ({
     logicalId,
     resourceType: type,
     name: 'PROPERTY_VALIDATION',

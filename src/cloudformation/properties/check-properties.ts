@@ -56,9 +56,14 @@ export function checkProperties(
   input: JsonObject,
   origin: PropertyOrigin = {},
 ): PropertyCheck {
-  const { isOpen = () => false } = origin;
+  const { isOpen = () => false, isSynthesized } = origin;
   const written = normalize(facts, origin.written ?? {});
-  const { properties, violations, undecided } = validate(facts, input, isUnresolvedString);
+  const { properties, violations, undecided } = validate(
+    facts,
+    input,
+    isUnresolvedString,
+    isSynthesized,
+  );
   const isUnknown = ({ path }: SchemaViolation) => isWithinUnknown(written, path, isOpen);
   const unknown = [...undecided, ...violations.filter(isUnknown)];
   const paths = unknown
@@ -85,8 +90,9 @@ export function checkStatic(
   facts: TypeFacts,
   input: JsonObject,
   invented: readonly string[] = [],
+  isSynthesized = false,
 ): Omit<PropertyCheck, 'omittedPaths'> {
-  const { properties, violations } = validate(facts, input, isUnresolvedValue);
+  const { properties, violations } = validate(facts, input, isUnresolvedValue, isSynthesized);
   const written = normalize(facts, input);
   return { properties, violations: filterUserViolations(facts, violations, { written, invented }) };
 }
@@ -96,6 +102,8 @@ export interface PropertyOrigin {
   readonly written?: JsonObject;
   /** Generated placeholder values. */
   readonly invented?: readonly string[];
+  /** Whether the CDK wrote the properties. */
+  readonly isSynthesized?: boolean;
   /** Whether even the result type of a function in `written` is unknown. */
   isOpen?(written: JsonValue | undefined): boolean;
 }
@@ -153,6 +161,7 @@ function validate(
   facts: TypeFacts,
   input: JsonObject,
   isUnknown: UnknownPredicate,
+  isSynthesized = false,
 ): Omit<PropertyCheck, 'omittedPaths'> & { readonly undecided: readonly SchemaViolation[] } {
   const violations: SchemaViolation[] = [];
   const matched = normalize(facts, input, (violation) => violations.push(violation));
@@ -162,7 +171,7 @@ function validate(
   const undecided: SchemaViolation[] = [];
   const reported = new Set<string>();
   for (const error of filterSchemaErrors(errors, properties, facts.schema)) {
-    const violation = toViolation(error, properties, facts);
+    const violation = toViolation(error, properties, facts, isSynthesized);
     if (reported.has(violation.message)) continue;
     if (isDecidable(violation, properties, isUnknown)) {
       violations.push(violation);

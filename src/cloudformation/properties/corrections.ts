@@ -12,7 +12,7 @@ import {
   suggestName,
 } from '../../base/common/index.ts';
 import type { TypeFacts } from '../schemas/index.ts';
-import { RESOURCE_ATTRIBUTES } from './new-properties.ts';
+import { findOtherName, findOwningType, RESOURCE_ATTRIBUTES } from './new-properties.ts';
 import { findPropertySchemas } from './property-schemas.ts';
 import { isIgnoredViolation } from './reason.ts';
 import { getOwnValue } from './unresolved.ts';
@@ -171,11 +171,13 @@ function suggestKey(
 ): string {
   const key = String(path.at(-1));
   const known = schemas.flatMap(listPropertyNames);
-  const closest = suggestName(key, known);
+  const closest = suggestName(key, known) ?? (facts && findOtherName(facts, key, known));
   if (closest !== undefined) return formatMeantName(closest);
   const places = facts ? listOtherPlaces(facts, path) : [];
   if (places.length > 0)
     return `${key} belongs under ${places.join(' or ')}. Move it there, or remove it.`;
+  const owner = facts && findOwningType(facts, path);
+  if (owner !== undefined) return `${key} belongs to ${owner}. Move it there, or remove it.`;
   if (known.length === 0) return `No properties are allowed here. Remove ${key}.`;
   return `Remove ${key}, or use ${formatValues(key, known)}.`;
 }

@@ -65,8 +65,9 @@ export function findEarlyViolations(
   facts: TypeFacts,
   written: JsonObject,
   invented: readonly string[] = [],
+  isSynthesized = false,
 ): readonly EarlyViolation[] {
-  const { properties, violations } = checkStatic(facts, written, invented);
+  const { properties, violations } = checkStatic(facts, written, invented, isSynthesized);
   return violations
     .filter((violation) => isEarly(facts, violation))
     .map((violation) => ({

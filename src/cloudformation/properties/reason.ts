@@ -24,13 +24,13 @@ const SERVICE_REFUSALS: {
  */
 export function isIgnoredViolation(
   { lenient }: TypeFacts,
-  { keyword, newerThan, isUnconfirmed, differsInCase }: SchemaViolation,
+  { keyword, newerThan, isUnconfirmed, differsInCase, isMisplaced }: SchemaViolation,
 ): boolean {
   return (
     isUnconfirmed === true ||
     differsInCase === true ||
     newerThan !== undefined ||
-    (lenient === true && keyword === 'additionalProperties')
+    (lenient === true && keyword === 'additionalProperties' && !isMisplaced)
   );
 }
 

@@ -10,7 +10,7 @@ import type { SchemaError, TypeFacts } from '../schemas/index.ts';
 import { areKeyAlternatives, EXCLUDED, findFailedAlternatives } from './alternatives.ts';
 import { isAllowedByApi } from './api-limits.ts';
 import { describeCombination, isUnconfirmed } from './combinations.ts';
-import { isPossiblyNew } from './new-properties.ts';
+import { isForeignKey, isPossiblyNew } from './new-properties.ts';
 import { findSchema } from './schema-navigation.ts';
 import { getOwnValue } from './unresolved.ts';
 
@@ -26,6 +26,8 @@ export interface SchemaViolation {
   readonly message: string;
   /** For an unknown key that may be newer than the schema: the date of the schema. */
   readonly newerThan?: string;
+  /** The key belongs to another type, so even a lenient type rejects it. */
+  readonly isMisplaced?: true;
   /** The key differs from a known one only in case, and the type's handler still reads it. */
   readonly differsInCase?: true;
   /** For a combination of properties: what is wrong, in plain words. */
@@ -55,12 +57,14 @@ export function toViolation(
   error: SchemaError,
   properties: JsonObject,
   facts: TypeFacts,
+  isSynthesized: boolean,
 ): SchemaViolation {
   const { schema, refusal, schemaDate } = facts;
   const details = extractDetails(error, properties, schema);
   const { keyword, path, key, alternatives } = details;
   const category = areKeyAlternatives(alternatives) ? 'members' : keyword;
-  const isNew = error.keyword === 'additionalProperties' && isPossiblyNew(facts, [...path, key]);
+  const isNew =
+    error.keyword === 'additionalProperties' && isPossiblyNew(facts, [...path, key], isSynthesized);
   const summary = describeCombination(error, alternatives, details.value);
   return {
     ...(summary !== undefined && { summary }),
@@ -71,6 +75,9 @@ export function toViolation(
       isAllowedByApi: true,
     }),
     ...(isNew && schemaDate !== undefined && { newerThan: schemaDate }),
+    ...(error.keyword === 'additionalProperties' &&
+      !isSynthesized &&
+      isForeignKey(facts, [...path, key]) && { isMisplaced: true }),
     path: keyword === 'additionalProperties' ? [...path, key] : path,
     keyword: error.keyword === EXCLUDED ? 'excluded' : category,
     message: SPECIAL_FORMATS[refusal ?? '']?.(details) ?? formatLine(details),

@@ -19,6 +19,7 @@ import type { StackPlan } from '../planning/plan-deploy.ts';
 import { toChangeSetType } from '../planning/plan-deploy.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import { isFirstSsmValue } from '../planning/ssm-origins.ts';
+import { runsStage } from '../requests/purpose.ts';
 import type { Session } from '../workspace/transaction.ts';
 import { getRegistry } from '../workspace/transaction.ts';
 import { type AccountView, createAccountView } from './account-view.ts';
@@ -29,7 +30,7 @@ import { findRemovedValue } from './removed-values.ts';
 
 interface LintSession
   extends Pick<Session, 'world'>,
-    Pick<LintInput, 'getLinkedModel' | 'otherStacks' | 'findResolved'>,
+    Pick<LintInput, 'getLinkedModel' | 'otherStacks' | 'findResolved' | 'givesAdvice'>,
     EarlierState {
   readonly scenario?: Scenario | null;
 }
@@ -73,6 +74,7 @@ function lintPlannedTree(
     world: outcome.world,
     scenario: outcome.settings.scenario,
     ...plan.earlier,
+    givesAdvice: runsStage(context.request, 'template-advice'),
   };
   const lint = (
     planned: Pick<StackPlan, 'compiled' | 'target'>,

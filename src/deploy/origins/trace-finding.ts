@@ -207,8 +207,11 @@ function traceReads(context: ReadContext, sources: ImageSources): readonly Trace
         images.some((at) => at.stackName === one.stackName && startsWithPath(at.path, one.path)),
       )
       .flatMap(({ inputs }) => inputs),
-    // A problem with the declaration exists with any value.
-    ...(path[0] === 'Parameters' && path[1] && path[2] !== 'Type'
+    // A problem with the declaration exists with any value. A rejected value has its own origins.
+    ...(path[0] === 'Parameters' &&
+    path[1] &&
+    path[2] !== 'Type' &&
+    finding.code !== 'TEMPLATE-REFUSED'
       ? traceInput(models, finding.stackName, `parameter ${path[1]}`)
       : []),
   ];

@@ -17,6 +17,7 @@ import {
   addAttributePlaceholders,
   type CompiledTemplate,
   type CompileInputs,
+  findFormerNames,
   type GeneratedPlaceholder,
   hasPendingToken,
   readPlaceholderTable,
@@ -39,7 +40,7 @@ import { getRegistry } from '../workspace/transaction.ts';
 import { compileOnce } from './compile-once.ts';
 import { createLookups, type LookupAssumptions } from './lookups.ts';
 import { createPendingOutputs, type OutputNames, type PendingOutputs } from './pending-outputs.ts';
-import { describeChangedValues } from './placeholder-table.ts';
+import { describeChangedValues, renamePlaceholders } from './placeholder-table.ts';
 import { omitRejectedParts } from './rejected-parts.ts';
 import { describeUnfilledParameters, isFirstSsmValue } from './ssm-origins.ts';
 import { findUnknownAttributes } from './unknown-attributes.ts';
@@ -193,6 +194,7 @@ function compileRequest(
       const stored = existing.model.parameters[name];
       return stored === undefined || stored.noEcho || stored.shown === value;
     });
+  const formerNames = isNew ? {} : findFormerNames(existing.model, template);
   const inputs: CompileInputs = {
     ...place,
     stackName,
@@ -203,7 +205,10 @@ function compileRequest(
     origins: { ...target.origins, ...indexOrigins((target.inventions ?? []).map(toOrigin)) },
     substitutions: files.substitutions,
     deployed: isRepeated ? existing.model : undefined,
-    earlier: isNew ? undefined : readPlaceholderTable(existing.model),
+    earlier: isNew
+      ? undefined
+      : renamePlaceholders(readPlaceholderTable(existing.model), formerNames),
+    ...(world.base && { formerNames }),
     onChoice: options.onChoice,
     onUnknown: options.onUnknown,
     ...(target.parentResource && { parentResource: target.parentResource }),

@@ -3,7 +3,7 @@
 import { memoize } from '../../base/common/index.ts';
 import { isSameStack } from '../targets/base-targets.ts';
 import type { LinkedTarget } from './parameter-sources.ts';
-import { type Footprint, readFootprint } from './stack-footprint.ts';
+import { type Footprint, readFootprint, toExportName } from './stack-footprint.ts';
 
 /** The taker can fail unless the giver is deployed first. */
 export interface Handover {
@@ -29,7 +29,7 @@ export function listHandovers(
     [compareValues, (key: readonly string[]) => key.join()],
     [compareValues, ([type = '']: readonly string[]) => type],
   ] as const;
-  return tests.flatMap(([read, toText]) =>
+  const exchanges = tests.flatMap(([read, toText]) =>
     changed.flatMap((giver) => {
       const lost = new Set(read(giver).lost.map(toText));
       return changed
@@ -37,6 +37,26 @@ export function listHandovers(
         .map((taker) => ({ giver, taker }));
     }),
   );
+  return [...listReleases(changed, before), ...exchanges];
+}
+
+/** Lists the stacks that stop reading a value, each with the stack that stops providing it. */
+export function listReleases(
+  changed: readonly LinkedTarget[],
+  before: readonly LinkedTarget[],
+): readonly Handover[] {
+  const listLost = memoize((stack: LinkedTarget) =>
+    compare(stack, before, listClaims).lost.map(String),
+  );
+  return changed.flatMap((giver) => {
+    const released = compare(giver, before, listNeeds).lost.map(String);
+    return changed
+      .filter(
+        (one) =>
+          one !== giver && released.some((key) => toExportName(key) && listLost(one).includes(key)),
+      )
+      .map((taker) => ({ giver, taker }));
+  });
 }
 
 function compare(
@@ -59,6 +79,10 @@ function compare(
 
 function listClaims({ effects, provides }: Footprint): readonly (readonly string[])[] {
   return [...effects.flatMap(({ claims }) => claims), ...[...provides.keys()].map((key) => [key])];
+}
+
+function listNeeds({ needs }: Footprint): readonly (readonly string[])[] {
+  return [...needs.keys()].map((key) => [key]);
 }
 
 function listValues({ effects }: Footprint): readonly (readonly string[])[] {

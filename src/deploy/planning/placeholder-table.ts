@@ -80,3 +80,15 @@ export function describeChangedValues(before: StackModel, after: StackModel): re
       : [];
   });
 }
+
+/** Gives each renamed parameter the placeholder of its former name. */
+export function renamePlaceholders(
+  table: PlaceholderTable,
+  formerNames: { readonly [name: string]: string },
+): PlaceholderTable {
+  const renamed = Object.entries(formerNames).flatMap(([name, former]) => {
+    const value = table[`parameter ${former}`];
+    return value === undefined ? [] : [[`parameter ${name}`, value]];
+  });
+  return { ...table, ...Object.fromEntries(renamed) };
+}

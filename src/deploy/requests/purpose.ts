@@ -25,7 +25,12 @@ const HEAD = [
   'validation-fixes',
 ] as const;
 const NOTES = ['runtime-note', 'ignored-options'] as const;
-const PROJECT = ['skipped-stacks', 'later-operations', 'pipeline-definitions'] as const;
+const PROJECT = [
+  'skipped-stacks',
+  'later-operations',
+  'pipeline-definitions',
+  'template-advice',
+] as const;
 const DEPLOY = [
   ...HEAD,
   ...NOTES,

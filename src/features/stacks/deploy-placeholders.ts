@@ -9,7 +9,11 @@ import {
   type FinishedSearch,
   searchPlaceholders,
 } from '../../deploy/planning/placeholder-search.ts';
-import { createSurveyor, findRootName } from '../../deploy/planning/placeholder-survey.ts';
+import {
+  createSurveyor,
+  findRootName,
+  type Survey,
+} from '../../deploy/planning/placeholder-survey.ts';
 import { sharePlaceholders } from '../../deploy/planning/placeholder-table.ts';
 import {
   type DeployContext,
@@ -150,12 +154,24 @@ function omitWaivers(tx: Transaction): Transaction {
 }
 
 /** Gives two revisions the placeholders that suit both. A stack that already has them is the same object. */
-export function fitRevisions(
-  { clock }: Workspace,
-  { request, scenario }: Pick<DeployContext, 'request' | 'scenario'>,
+export async function fitRevisions(
+  workspace: Workspace,
+  context: Pick<DeployContext, 'request' | 'scenario'>,
   base: readonly StackTarget[],
   head: readonly StackTarget[],
 ): Promise<Record<'base' | 'head', readonly StackTarget[]>> {
+  const fitted = sharePlaceholders(
+    (await surveyRevisions(workspace, context, [base, head])).flat(),
+  );
+  return { base: fitted.slice(0, base.length), head: fitted.slice(base.length) };
+}
+
+/** Surveys each revision in an empty account. */
+export function surveyRevisions(
+  { clock }: Workspace,
+  { request, scenario }: Pick<DeployContext, 'request' | 'scenario'>,
+  revisions: readonly (readonly StackTarget[])[],
+): Promise<readonly (readonly Survey[])[]> {
   return runTransaction(createWorkspace({ clock }), request, 'deploy', async (tx) => {
     const context = {
       tx,
@@ -164,8 +180,6 @@ export function fitRevisions(
       known: { hidden: {}, secrets: {} },
       defaultRuntime: 'simulation',
     } as const;
-    const survey = createSurveyor((target) => toPlanArguments(context, target));
-    const fitted = sharePlaceholders([...survey(base), ...survey(head)]);
-    return { base: fitted.slice(0, base.length), head: fitted.slice(base.length) };
+    return revisions.map(createSurveyor((target) => toPlanArguments(context, target)));
   });
 }

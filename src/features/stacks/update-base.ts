@@ -25,6 +25,7 @@ import {
 import { type BaseAccount, listNames, omitInvalid } from './deploy-base.ts';
 import { deployEachStack, joinResults, omitStacks } from './deploy-each-stack.ts';
 import { fitRevisions } from './deploy-placeholders.ts';
+import { settleOpenDifferences } from './open-differences.ts';
 import { updateDependents } from './update-dependents.ts';
 
 export interface ComparedUpdate {
@@ -49,6 +50,14 @@ export async function updateBase(
   deploy: Deploy,
 ): Promise<ComparedUpdate> {
   const given = { unreadable: [], ...versions, request, deploy };
+  const compared = await compareVersions(workspace, given);
+  if (usesContainers(request)) return compared;
+  return settleOpenDifferences(workspace, given, compared, (equated) =>
+    compareVersions(createWorkspace({ clock: workspace.clock }), equated),
+  );
+}
+
+async function compareVersions(workspace: Workspace, given: Comparison): Promise<ComparedUpdate> {
   const first = await updateWithRealValues(workspace, await addStoredValues(workspace, given));
   const fitted = await chooseCommonValues(first, given);
   const attempt = fitted

@@ -31,6 +31,13 @@ export function addEarlierLinks(head: ProjectVersion, base: ProjectVersion): Pro
     return { ...keep(version), isDeployed, earlierProviders };
   });
   const linked = finishSteps(linkStacks(inputs, files));
+  const markFormer = (stack: ProjectStack): ProjectStack => {
+    const { old, next } = unlinked.find((one) => keep(one).stack.name === stack.name) ?? {};
+    const formerDependencies = stack.dependsOn?.filter(
+      (name) => old?.dependsOn?.includes(name) && !next?.dependsOn?.includes(name),
+    );
+    return formerDependencies?.[0] ? { ...stack, formerDependencies } : stack;
+  };
   const malformed = project.stacks.filter(({ template }) =>
     inputs.every(({ stack }) => stack.template !== template),
   );
@@ -38,7 +45,7 @@ export function addEarlierLinks(head: ProjectVersion, base: ProjectVersion): Pro
   const kept = project.choices.filter((choice) => !replaced.has(JSON.stringify(choice)));
   return {
     ...project,
-    stacks: [...sharePlaces(linked.stacks, inputs), ...malformed],
+    stacks: [...sharePlaces(linked.stacks, inputs).map(markFormer), ...malformed],
     choices: [...kept, ...linked.choices],
   };
 }

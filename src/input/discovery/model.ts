@@ -191,6 +191,8 @@ export interface ProjectStack {
   readonly parameterSources?: { readonly [parameter: string]: ParameterSource };
   /** The names of the stacks that must be deployed first, in the same account. */
   readonly dependsOn?: readonly string[];
+  /** @internal Those of `dependsOn` that only the base needs. */
+  readonly formerDependencies?: readonly string[];
   /**
    * Separates linked stacks that cannot exist together. Each group has an account of its own, with
    * its stacks and all that they depend on. A stack is reported only from its own group.

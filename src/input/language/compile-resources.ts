@@ -88,7 +88,9 @@ function compileResource(declaration: ResourceDeclaration, shared: Scope): Compi
     ...(creationPolicy === undefined ? {} : { creationPolicy }),
     ...(updatePolicy === undefined ? {} : { updatePolicy }),
     source: scope.template.locate(flattenPath(at)),
-    ...(typeof constructPath === 'string' ? { constructPath } : {}),
+    ...(typeof constructPath === 'string'
+      ? { constructPath }
+      : isCdkTemplate(scope) && { isFromCdk: true }),
     ...(scope.inputs.invent && isModuleType(type) ? { isAssumed: true } : {}),
   };
   return {
@@ -155,4 +157,16 @@ function evaluateAttributes(
     return evaluated === NO_VALUE ? [] : [[name, evaluated]];
   });
   return Object.fromEntries(members);
+}
+
+function isCdkTemplate({ sections }: Scope): boolean {
+  return sections.parameters.has('BootstrapVersion') || sections.resources.has('CDKMetadata');
+}
+
+/** Whether the CDK wrote a resource. */
+export function isSynthesized({
+  constructPath,
+  isFromCdk,
+}: Pick<ResourceModel, 'constructPath' | 'isFromCdk'>): boolean {
+  return constructPath !== undefined || isFromCdk === true;
 }

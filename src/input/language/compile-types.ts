@@ -33,6 +33,8 @@ export interface CompileInputs extends Environment {
   readonly deployed?: StackModel | undefined;
   /** The placeholders of the stack's previous version. Each is kept if its uses still accept it. */
   readonly earlier?: PlaceholderTable | undefined;
+  /** In the update of a base, a renamed parameter generates its placeholder and its token as before. */
+  readonly formerNames?: { readonly [name: string]: string } | undefined;
   readonly onUnknown?: ((unknown: UnknownValue) => void) | undefined;
   /** Called for each value for which `--invent` has alternatives, even if compilation then fails. */
   readonly onChoice?: ((choice: PlaceholderChoice) => void) | undefined;
@@ -70,6 +72,8 @@ export interface Substitutions {
   readonly choices?: { readonly [key: string]: number };
   /** The placeholders that also suit the other stacks and revisions. */
   readonly values?: PlaceholderTable;
+  /** The values that unknowns are taken to have, because the other revision has them in their place. */
+  readonly equated?: PlaceholderTable;
   /** Only for a base: the real values of inputs that it lacks here. See `base-values.ts`. */
   readonly baseValues?: PlaceholderTable;
 }

@@ -6,6 +6,7 @@
 export { describeMissingCapabilities, getRequiredCapabilities } from './capabilities.ts';
 export { tryOrCollect } from './collect-errors.ts';
 export { compile } from './compile.ts';
+export { isSynthesized } from './compile-resources.ts';
 export type {
   CompiledTemplate,
   CompileInputs,
@@ -101,6 +102,7 @@ export {
 export { type AttributeDefault, addAttributePlaceholders } from './placeholders/attributes.ts';
 export { generateCandidates } from './placeholders/candidates.ts';
 export { inferEnvironmentFromMappings } from './placeholders/environment.ts';
+export { findFormerNames } from './placeholders/former-names.ts';
 export { createFakeArn } from './placeholders/ids.ts';
 export { fillImageGaps, GAP, isImageToken } from './placeholders/images.ts';
 export { listReferencedNames } from './placeholders/influence.ts';

@@ -82,6 +82,8 @@ export interface ResourceModel {
   readonly updatePolicy?: JsonValue;
   readonly source: SourceSpan; // location of the logical ID
   readonly constructPath?: string; // Metadata."aws:cdk:path"
+  /** Set if the CDK wrote the template, but no construct path. */
+  readonly isFromCdk?: true;
   /** Set for a module with `--invent`: its unknown resources are assumed to deploy. */
   readonly isAssumed?: true;
 }

@@ -1,6 +1,7 @@
 // Prints the entries that accept a change, and names those that no longer apply.
 
 import type { ResultDocument } from '../result/index.ts';
+import { REASON_PLACEHOLDER } from '../result/index.ts';
 import { joinFirst, sanitizeText } from './text.ts';
 
 export interface AcceptanceText {
@@ -9,33 +10,44 @@ export interface AcceptanceText {
   readonly block: readonly string[];
 }
 
-const STALE_SHOWN = 3;
+/** How many entries of each kind are printed. */
+const SHOWN = 3;
 
-export function describeAcceptance({ acceptance }: ResultDocument): AcceptanceText {
-  const { file = '', hasList, offered = [], stale = [] } = acceptance ?? {};
-  const names = joinFirst(
-    stale.map(({ finding, subject }) => `${finding} of ${subject}`),
-    STALE_SHOWN,
-  );
-  const notes =
-    stale.length === 0
-      ? []
-      : [
-          sanitizeText(
-            `note: ${file} accepts ${names} for another change. Remove an entry once its change is deployed.`,
-          ),
-        ];
+/** @param isVerbose - Prints every offered entry */
+export function describeAcceptance(
+  { acceptance }: ResultDocument,
+  isVerbose = false,
+): AcceptanceText {
+  const { file = '', hasList, offered = [], stale = [], unexplained = [] } = acceptance ?? {};
+  const note = (keys: typeof stale, problem: string): readonly string[] => {
+    const names = joinFirst(
+      keys.map(({ finding, subject }) => `${finding} of ${subject}`),
+      SHOWN,
+    );
+    return keys.length === 0 ? [] : [sanitizeText(`note: ${file} accepts ${names} ${problem}`)];
+  };
+  const notes = [
+    ...note(stale, 'for another change. Remove an entry once its change is deployed.'),
+    ...note(unexplained, `without a reason. Replace ${REASON_PLACEHOLDER} with yours.`),
+  ];
   if (offered.length === 0) return { sentences: notes, block: [] };
+  const shown = isVerbose ? offered : offered.slice(0, SHOWN);
+  const rest =
+    shown.length < offered.length
+      ? [
+          `It takes ${offered.length} entries to accept this change. To print them all, add --verbose.`,
+        ]
+      : [];
   const lead = `If this change is intended, add this ${hasList ? 'under accept in' : 'to'} ${file}, with your reason:`;
-  const entries = offered.flatMap(({ finding, subject, environment, change }) => [
+  const entries = shown.flatMap(({ finding, subject, environment, change }) => [
     `  - finding: ${finding}`,
     `    subject: ${quote(subject)}`,
     ...(environment === undefined ? [] : [`    environment: ${quote(environment)}`]),
     `    change: ${quote(change)}`,
-    '    reason: <why this is intended>',
+    `    reason: ${REASON_PLACEHOLDER}`,
   ]);
   return {
-    sentences: [...notes, sanitizeText(lead)],
+    sentences: [...notes, ...rest, sanitizeText(lead)],
     block: hasList ? entries : ['accept:', ...entries],
   };
 }

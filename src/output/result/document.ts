@@ -70,6 +70,8 @@ export interface ResultDocument {
     readonly offered: readonly AcceptanceKey[];
     /** The entries of the file that match nothing in this change. */
     readonly stale: readonly AcceptanceKey[];
+    /** The entries that apply, but still have the printed placeholder as their reason. */
+    readonly unexplained?: readonly AcceptanceKey[];
   };
   /** Set with `base`. If it was not `deployed`, the update was not tried. */
   readonly base?: {

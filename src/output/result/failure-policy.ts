@@ -134,3 +134,6 @@ export function isTolerated(
 function stopsCheck({ code }: JudgedFinding): boolean {
   return isFindingCode(code) && getPolicy({ code }).stopsCheck === true;
 }
+
+/** The reason of an entry under `accept`, as it is printed. */
+export const REASON_PLACEHOLDER = '<why this is intended>';

@@ -92,6 +92,7 @@ export {
   isFailingWarning,
   isTolerated,
   listBlockers,
+  REASON_PLACEHOLDER,
 } from './failure-policy.ts';
 export { fromFindingResult, getFaults, omitFaults, toFindingResult } from './findings.ts';
 export { mapGeneratedIds } from './generated-ids.ts';

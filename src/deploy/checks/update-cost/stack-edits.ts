@@ -87,6 +87,26 @@ export function listResourceEdits(
     .flatMap((name) => listEdits(old[name], next[name], name, getSource(after)));
 }
 
+/**
+ * Lists the declarations that a change edits, the resources that use those or that those use, and the
+ * parameters and conditions that any of them reads.
+ */
+export function listRelatedNames(before: LinkedTarget, after: LinkedTarget): ReadonlySet<string> {
+  const [old, next] = [readDeclarations(before), readDeclarations(after)];
+  const listUsed = (name: string): readonly string[] =>
+    JSON.stringify([old[name], next[name]]).match(/\w+\b(?!":)/g) ?? [];
+  const all = Object.keys({ ...old, ...next });
+  const edited = all.filter((name) => listEdits(old[name], next[name], '', 'written')[0]);
+  const users = all.filter((name) => listUsed(name).some((used) => edited.includes(used)));
+  const names = new Set([...edited, ...users, ...edited.flatMap(listUsed)]);
+  const isResource = (name: string): boolean =>
+    /"Properties":/.test(JSON.stringify(next[name] ?? ''));
+  for (const name of names)
+    for (const used of all.includes(name) ? listUsed(name) : [])
+      if (!isResource(used)) names.add(used);
+  return names;
+}
+
 /** Whether a resource that holds data is removed, or it or anything that it refers to is edited. */
 export function editsData(versions: StackVersions): boolean {
   const holds = (one: JsonValue): boolean =>

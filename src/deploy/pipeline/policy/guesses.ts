@@ -182,7 +182,7 @@ function describeDockerfileDoubt({ title, hint, facts }: Finding, guesses: reado
   } as const;
 }
 
-function describeRemedies(guesses: readonly Origin[], dockerfileStep?: string): string {
+export function describeRemedies(guesses: readonly Origin[], dockerfileStep?: string): string {
   const overrides = guesses.flatMap(({ input, name }) =>
     input === 'parameter' && !name.startsWith('AWS::') ? `${name}=<value>` : [],
   );

@@ -16,6 +16,7 @@ import {
   type FindingResult,
   listBlockers,
   listUncheckedEntries,
+  REASON_PLACEHOLDER,
   type ResultDocument,
   type StackResult,
 } from '../../../output/result/index.ts';
@@ -78,6 +79,9 @@ export async function applyAcceptances(
   const isStale = (one: Acceptance): boolean =>
     ![...keys.values()].some((key) => findExemption([one], key)) &&
     (request.environment === undefined || one.environment === project.first.project.environment);
+  const unexplained = given
+    .filter((one) => one.reason === REASON_PLACEHOLDER && !isStale(one))
+    .map(({ reason, ...key }) => key);
   const acceptance = {
     file,
     hasList: config?.acceptances !== undefined,
@@ -85,6 +89,7 @@ export async function applyAcceptances(
       ? offered
       : [],
     stale: given.filter(isStale).map(({ reason, ...key }) => key),
+    ...(unexplained.length > 0 && { unexplained }),
   };
   return { ...result, diagnosis, checklist, acceptance };
 }

@@ -1,9 +1,9 @@
-import type { JsonObject, JsonValue } from '../../../base/common/index.ts';
+import type { JsonObject, JsonValue, UserError } from '../../../base/common/index.ts';
 import type { Template } from '../../template/index.ts';
 import type { TemplateErrors } from '../collect-errors.ts';
-import { didYouMean, toTemplateError } from '../errors.ts';
+import { didYouMean, toErrorAtSpan } from '../errors.ts';
 import { scalarToString } from '../intrinsics/functions.ts';
-import { descend, type LinkedPath } from '../linked-path.ts';
+import { descend, flattenPath, type LinkedPath } from '../linked-path.ts';
 import {
   getSectionEntries,
   readEntries,
@@ -103,13 +103,13 @@ function readType(
   const type = value['Type'];
   if (typeof type !== 'string') {
     const message = 'Template format error: Every Parameters object must contain a Type member.';
-    throw toTemplateError(template, message, at, 'Add a Type, such as String.');
+    throw toDeclarationError(template, message, at, 'Add a Type, such as String.');
   }
   const kind = parseParameterType(type);
   if (kind !== undefined) return { type, kind };
   const message = `Template format error: Unrecognized parameter type: ${type}`;
   const hint = didYouMean(type, COMMON_TYPES, 'Use one of the documented parameter types.');
-  throw toTemplateError(template, message, descend(at, 'Type'), hint);
+  throw toDeclarationError(template, message, descend(at, 'Type'), hint);
 }
 
 function readString(
@@ -124,7 +124,7 @@ function readString(
   if (found !== undefined) return found;
   const message = `Template format error: Every ${key} member must be a string.`;
   const hint = 'Specify a string. For a list, separate the items with commas.';
-  throw toTemplateError(template, message, descend(at, key), hint);
+  throw toDeclarationError(template, message, descend(at, key), hint);
 }
 
 function readAllowedValues(
@@ -140,7 +140,7 @@ function readAllowedValues(
   const found = strings.filter((item) => item !== undefined);
   if (Array.isArray(declared) && found.length === declared.length) return { allowedValues: found };
   const message = 'Template format error: Every AllowedValues member must be a list of strings.';
-  throw toTemplateError(
+  throw toDeclarationError(
     template,
     message,
     descend(at, 'AllowedValues'),
@@ -167,7 +167,7 @@ function readBound(
   const number = Number(scalarToString(declared)?.trim() || Number.NaN);
   if (Number.isFinite(number)) return { [BOUNDS[key]]: number };
   const message = `Template format error: Every ${key} member must be a number.`;
-  throw toTemplateError(template, message, descend(at, key), 'Specify a number.');
+  throw toDeclarationError(template, message, descend(at, key), 'Specify a number.');
 }
 
 /** An SSM reference in a default must specify a version (CloudFormation rule P18). */
@@ -180,5 +180,15 @@ function checkDefault(
   if (defaultValue === undefined || !/\{\{resolve:ssm:[^:}]+\}\}/.test(defaultValue)) return;
   const message = `Template error: parameter ${name} should not contain ssm versionless resolver`;
   const hint = 'Add a version, as in {{resolve:ssm:name:1}}.';
-  throw toTemplateError(template, message, descend(at, 'Default'), hint);
+  throw toDeclarationError(template, message, descend(at, 'Default'), hint);
+}
+
+/** No value corrects a declaration, so the error names no input. */
+function toDeclarationError(
+  template: Template,
+  message: string,
+  at: LinkedPath,
+  hint: string,
+): UserError {
+  return toErrorAtSpan(template.locate(flattenPath(at)), message, hint);
 }

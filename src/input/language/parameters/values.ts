@@ -1,6 +1,7 @@
 import {
   assertDefined,
   formatChoices,
+  getOwnMember,
   isImageMetadataParameter,
   MASK,
   UserError,
@@ -220,8 +221,9 @@ function createParameter(
   const model = { type, shown: MASK, noEcho };
   // Already tokenized by the parent stack or an earlier command.
   if (findToken(content) !== undefined) return { model: { ...model, value }, value };
-  const { stackName, digest } = sources.inputs;
-  const tokenName = digest === undefined ? name : appendDigest(name, digest(name, content));
+  const { stackName, digest, formerNames = {} } = sources.inputs;
+  const former = String(getOwnMember(formerNames, name) ?? name);
+  const tokenName = digest === undefined ? former : appendDigest(former, digest(former, content));
   return {
     model: { ...model, value: createNoEchoTokens(stackName, tokenName, value) },
     value,

@@ -1,4 +1,4 @@
-import { extractName, MASK, type Path } from '../../../base/common/index.ts';
+import { extractName, getOwnMember, MASK, type Path } from '../../../base/common/index.ts';
 import type { CompileReport, GeneratedPlaceholder } from '../compile-types.ts';
 import { descend, flattenPath } from '../linked-path.ts';
 import { assumeSsmParameter } from '../parameters/assumed-ssm.ts';
@@ -154,7 +154,10 @@ export function generateParameterValue(
   context: ParameterContext,
   demands: Demands = collectParameterDemands(declaration, context),
 ): string {
-  const { name, kind } = declaration;
+  const { kind } = declaration;
+  const name = String(
+    getOwnMember(context.inputs.formerNames ?? {}, declaration.name) ?? declaration.name,
+  );
   return kind.fromSsm ? `/invented/${name}` : generateForDemands(name, name, demands, context);
 }
 

@@ -39,7 +39,8 @@ export function reuseValue(
   const known = [earlier, substitutions?.values ?? {}].flatMap(
     (table) => getOwnMember(table, key)?.toString() ?? [],
   );
-  const value = known.find(accepts) ?? generated;
+  const value =
+    getOwnMember(substitutions?.equated ?? {}, key)?.toString() ?? known.find(accepts) ?? generated;
   onUnknown?.({ key, value, accepts, fit: demands.fit });
   return value;
 }

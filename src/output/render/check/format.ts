@@ -36,7 +36,7 @@ function renderSections(result: ResultDocument, options: CheckOptions): string {
         renderFooter(result, options),
       ]
     : [[...rest, ...renderLimits(result, options)]];
-  const { sentences, block } = describeAcceptance(result);
+  const { sentences, block } = describeAcceptance(result, verbose);
   const acceptance = [...sentences.flatMap((text) => wrapText(text, 0, options.width)), ...block];
   const body = [
     ...blocks,

@@ -79,7 +79,7 @@ export function renderHtmlReport(document: ResultDocument): string {
   const stacks = outlineStacks(result).map((outline, index) =>
     renderStack(outline, result, index, filterReason),
   );
-  const { sentences, block } = describeAcceptance(result);
+  const { sentences, block } = describeAcceptance(result, true);
   return renderPage(title, [
     ...renderTotals(result),
     ...stacks,

@@ -30,7 +30,7 @@ export const serviceRequestRule: LintRule = {
   severity: 'error',
   resourceTypes: ['AWS::ECS::Service'],
   spansStacks: true,
-  appliesOn: ['template'],
+  appliesOn: ['template', 'advice'],
   source: 'Amazon ECS API Reference, CreateService',
   check({ checked, resources }) {
     const definitions = buildEcsRequests(checked, 'AWS::ECS::TaskDefinition');

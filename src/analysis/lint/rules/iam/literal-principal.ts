@@ -9,7 +9,7 @@ export const literalPrincipalRule: LintRule = {
   code: 'CREATED-TOO-EARLY',
   severity: 'warning',
   resourceTypes: ['AWS::IAM::Role', 'AWS::IAM::User'],
-  appliesOn: ['template'],
+  appliesOn: ['template', 'advice'],
   source: 'IAM User Guide, the Principal policy element',
   check({ targets, resources, model }) {
     const named = targets.flatMap(({ logicalId, type, properties }) => {

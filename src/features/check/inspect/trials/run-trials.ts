@@ -20,6 +20,7 @@ import {
 import { markRun } from '../../simulate/results/mark-run.ts';
 import { createGroupDeployer, runGroup } from '../../simulate/update/run-group.ts';
 import { INTERRUPTED, type Report, type SimulatedProject } from '../source.ts';
+import { planAllowedValues } from './allowed-values.ts';
 import { planGuessedLinks } from './guessed-links.ts';
 import { planNewDefaults } from './new-defaults.ts';
 import { planNewRivals } from './new-rivals.ts';
@@ -53,9 +54,22 @@ export async function runTrials({
       const tried = await runVariation(workspace, comparison, checked, trial);
       if (tried.interrupted) return [...reports, INTERRUPTED];
       for (const run of tried.runs) {
-        const faults = listFaults(run, trial).filter(
+        const unknown = listFaults(run, trial).filter(
           (one) => !known.has(identifySubject(one, run.stacks)),
         );
+        const control = await runControl(
+          workspace,
+          comparison,
+          checked,
+          unknown[0] && trial.control,
+        );
+        if (control.interrupted) return [...reports, INTERRUPTED];
+        const old = control.runs.flatMap(({ diagnosis, stacks }) =>
+          diagnosis.flatMap((one) =>
+            one.severity === 'error' ? identifySubject(one, stacks) : [],
+          ),
+        );
+        const faults = unknown.filter((one) => !old.includes(identifySubject(one, run.stacks)));
         for (const fault of faults) known.add(identifySubject(fault, run.stacks));
         reports.push(...faults.map((fault) => reportWarning(fault, run, trial, checked)));
       }
@@ -75,6 +89,14 @@ async function planTrials(
   }));
   return [
     ...changes.flatMap(planNewDefaults),
+    ...changes.flatMap((change) =>
+      planAllowedValues(
+        change,
+        checked.parts.flatMap(({ group, result }) =>
+          group === change.group ? result.inventions : [],
+        ),
+      ),
+    ),
     ...changes.flatMap(planNextDeployment),
     ...(await planGuessedLinks(comparison, checked)),
     ...planNewRivals(comparison),
@@ -121,6 +143,20 @@ async function runVariation(
     default:
       return assertNever(variation);
   }
+}
+
+async function runControl(
+  workspace: Workspace,
+  { request, inputs }: Comparison,
+  { project }: CheckedEnvironment,
+  stacks: Trial['control'],
+): Promise<Runs> {
+  if (stacks === undefined) return toRuns([]);
+  const options = {
+    ...toDeployRequest(project, omitProgress(request, 'interruptible')),
+    ...TRIAL_OPTIONS,
+  };
+  return toRuns(await runGroup(stacks, createGroupDeployer(workspace, options, inputs)));
 }
 
 function toRuns(outcomes: readonly Outcome[]): Runs {

@@ -14,6 +14,8 @@ export interface Trial {
   isRelevant?(fault: FindingResult): boolean;
   /** Precedes the hint of a fault. */
   readonly explanation?: string;
+  /** The base under the same condition. A fault of a resource that fails there too does not count. */
+  readonly control?: Stacks;
   readonly replacement?: Pick<FindingResult, 'code' | 'hint'>;
 }
 

@@ -8,7 +8,7 @@ import type { OpenedEnvironment } from '../../open/open-environment.ts';
 import { readsFiles } from '../../select/environment-inputs.ts';
 import type { GroupFiles, Stacks } from './group-run.ts';
 import { listSpareStacks } from './spare-stacks.ts';
-import { orderStacks, type Precedence } from './stack-order.ts';
+import { omitReleasedLinks, orderStacks, type Precedence } from './stack-order.ts';
 
 /**
  * What is deployed of a group. Each stack has its environment in its values, with their origins. Its
@@ -51,7 +51,8 @@ export function decideDeployedGroup(
     .flatMap((parsed) => (isStated({ parsed }) && !isGuessed(parsed) ? parsed.stack.template : []));
   // An account says which stacks are deployed.
   const spare = mode.kind === 'account' ? [] : listSpareStacks(stacks, stated, group);
-  return { ...group, stacks, spare, order: orderStacks(stacks, group) };
+  const linked = omitReleasedLinks(stacks, group);
+  return { ...group, stacks: linked, spare, order: orderStacks(linked, group) };
 }
 
 function describeInputs(stack: LinkedTarget): string {

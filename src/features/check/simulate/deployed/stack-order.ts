@@ -1,4 +1,4 @@
-import { listHandovers } from '../../../../deploy/planning/handovers.ts';
+import { listHandovers, listReleases } from '../../../../deploy/planning/handovers.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import {
   findEarlierCommand,
@@ -46,6 +46,21 @@ export function orderStacks(stacks: Stacks, group: GroupFiles): readonly Precede
     ordered = applyOrder(ordered, [next]);
   }
   return order;
+}
+
+/** An import that is removed with its export no longer orders the two stacks. */
+export function omitReleasedLinks(stacks: Stacks, group: GroupFiles): Stacks {
+  const listFormer = ({ stackName }: LinkedTarget): readonly string[] =>
+    group.project.stacks.find(({ name }) => name === stackName)?.formerDependencies ?? [];
+  if (!stacks.some((one) => listFormer(one)[0])) return stacks;
+  const releases = listReleases(stacks.filter(group.isChanged), group.before ?? []);
+  return stacks.map((stack) => {
+    const released = listFormer(stack).filter((name) =>
+      releases.some(({ giver, taker }) => giver === stack && taker.stackName === name),
+    );
+    const dependsOn = stack.dependsOn?.filter((name) => !released.includes(name)) ?? [];
+    return released[0] ? { ...stack, dependsOn } : stack;
+  });
 }
 
 export function applyOrder(stacks: Stacks, order: readonly Precedence[]): Stacks {
