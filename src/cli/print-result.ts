@@ -37,8 +37,24 @@ export function printResult(
   } else if (flags.output === 'text' && result.project) {
     stdout.write(renderCheck(result, { ...options, quiet: flags.quiet }));
   } else if (flags.output === 'text') {
-    stdout.write((flags.quiet ? renderProblems : renderResult)(result, options));
+    stdout.write(
+      (flags.quiet ? renderProblems : renderResult)(
+        flags.quiet ? result : omitTestOutput(result),
+        options,
+      ),
+    );
   } else stdout.write(formatJson(result, flags));
+}
+
+/** The progress lines have shown what the test printed. */
+function omitTestOutput(result: ResultDocument): ResultDocument {
+  const printed = (result.test?.output ?? []).map((line) => `test | ${line}`);
+  const diagnosis = result.diagnosis.map((one) =>
+    one.code === 'TEST-FAILED' && result.test?.exitCode !== undefined
+      ? { ...one, evidence: one.evidence.filter(({ text }) => !printed.includes(text)) }
+      : one,
+  );
+  return { ...result, diagnosis };
 }
 
 /** Whether standard output may hold other text than a document. */

@@ -1,3 +1,5 @@
+import { escapeRegExp } from './escape-regexp.ts';
+
 /** Finds the lines of a program's output that say why it crashed. */
 
 const RUBY_EXCEPTION = /^\S+:\d+:in [`'].*?': \S/;
@@ -121,4 +123,16 @@ export function truncateOutput(lines: readonly string[], limit: number): string[
     return [lines[index] ?? '', ...(isAdjacent ? [] : ['... (lines omitted)'])];
   });
   return [...kept, ...lines.slice(start)];
+}
+
+/** Whether an error has the name of a variable, and its value in quotes or after a sign. */
+export function namesSetting(error: readonly string[], name: string, value: string): boolean {
+  const text = error.join('\n');
+  const words = text.split(/\W+/).map((word) => (name.includes('_') ? word.toUpperCase() : word));
+  const quoted = new RegExp(`(['"\`=]|: )${escapeRegExp(value)}(['"\`,\\]]|\\s|$)`);
+  return (
+    value !== '' &&
+    words.includes(name.includes('_') ? name.toUpperCase() : name) &&
+    quoted.test(text)
+  );
 }

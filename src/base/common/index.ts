@@ -27,6 +27,7 @@ export { isDotenvFile } from './dotenv-file.ts';
 export {
   findErrorLines,
   findFinalError,
+  namesSetting,
   quoteError,
   summarizeOutput,
   truncateOutput,

@@ -152,6 +152,8 @@ export interface ContainerView {
   readonly rejectedHost?: RejectedHost;
   /** The ports that were open at the task's address but not on localhost when it became unhealthy. */
   readonly portsWithoutLoopback?: readonly number[];
+  /** The ports that its task had open when it became unhealthy. */
+  readonly openPorts?: readonly number[];
   /** An open port that did not respond to the last HTTP health check in its protocol. */
   readonly silentPort?: number;
   /** Set if `silentPort` speaks another protocol. */

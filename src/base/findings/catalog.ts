@@ -166,6 +166,7 @@ const CATALOG = {
   'SCHEDULED-TASK-FAILS': { warning: 'advice', title: 'own', scenario: [] },
   'EMULATOR-DATA-LOST': { warning: 'advice', title: 'own', scenario: [] },
   'VARIABLE-WITHHELD': { warning: 'advice', title: 'own', scenario: [] },
+  'STATE-IN-ASSET': { warning: 'advice', title: 'own', scenario: [] },
   'LIVE-KEY': { warning: 'advice', title: 'own', scenario: [] },
   'AWS-KEY-INVALID': { warning: 'advice', title: 'own', scenario: [] },
   'AWS-VALUE-MISSING': { warning: 'advice', title: 'own', scenario: [] },

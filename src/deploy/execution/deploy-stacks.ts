@@ -16,6 +16,7 @@ import { addOmittedVariableWarnings } from '../containers/omitted-variables.ts';
 import { compareServices, listOutdatedServices } from '../containers/outdated-services.ts';
 import { findScaling, listScaleAssumptions } from '../containers/scaled-services.ts';
 import { keepSoundVersions, releaseSoundVersions } from '../containers/sound-versions.ts';
+import { listStateWarnings } from '../containers/state-in-assets.ts';
 import { addUndeployedEdits } from '../containers/undeployed-edits.ts';
 import { hasEverWorked } from '../containers/watch-results.ts';
 import { describeRejection } from '../documents/rejection.ts';
@@ -213,7 +214,13 @@ async function applyStack(
       .filter((one) => hasEverWorked(session.world, one) !== false)
       .map((one) => getServicePath(session.world, one.stack, one.logicalId));
     const executed = await executePlan(context, session, marked, plan, runner);
-    const done = { ...executed, findings: addOmittedVariableWarnings(executed) };
+    const done = {
+      ...executed,
+      findings: [
+        ...addOmittedVariableWarnings(executed),
+        ...(isRealTime(session.world) ? listStateWarnings(context, target) : []),
+      ],
+    };
     const live = getLiveStack(done);
     if (live && isRealTime(session.world)) releaseSoundVersions(session.world, live);
     if (live && isDeployed(done.result)) context.onServing?.({ world: session.world, stack: live });

@@ -105,12 +105,8 @@ const compileCommand = memoize((source: string) => new RegExp(`^(?:${source})(?=
 export function findCatalogProfile(image: string): CatalogProfile | undefined {
   const { repository, tag } = parseImageName(image);
   if (tag === undefined || /windows|nanoserver|onbuild/.test(tag)) return undefined;
-  const { systems, users, images } = readDataFile<ImageCatalog>('container-images.json');
-  const entry = images.find(({ repositories }) =>
-    repositories.some((name) =>
-      name.endsWith('*') ? repository.startsWith(name.slice(0, -1)) : name === repository,
-    ),
-  );
+  const { systems, users } = readDataFile<ImageCatalog>('container-images.json');
+  const entry = findEntry(repository);
   if (entry === undefined) return undefined;
   const { repositories: _names, variants, latest, ...common } = entry;
   const isMoving = latest !== undefined && !/^\d/.test(tag);
@@ -156,4 +152,17 @@ export function resolveImageProfile(
   return known?.hasUnverifiedCommand && given.cmd !== undefined
     ? { programs: known.programs ?? {}, ...given }
     : { ...known, ...given };
+}
+
+/** Whether an image is a well-known public one, with any tag. */
+export function isCatalogImage(image: string): boolean {
+  return findEntry(parseImageName(image).repository) !== undefined;
+}
+
+function findEntry(repository: string): ImageCatalog['images'][number] | undefined {
+  return readDataFile<ImageCatalog>('container-images.json').images.find(({ repositories }) =>
+    repositories.some((name) =>
+      name.endsWith('*') ? repository.startsWith(name.slice(0, -1)) : name === repository,
+    ),
+  );
 }

@@ -60,6 +60,7 @@ export {
   replaceSourceImages,
   traceArguments,
 } from './build-inputs.ts';
+export { isCatalogImage } from './catalog.ts';
 export { listCopySources } from './copy-sources.ts';
 export {
   listIgnoreFiles,

@@ -64,6 +64,8 @@ export interface ParameterModel {
   /** For NoEcho parameters, a token replaces each string so that the model contains no secrets. */
   readonly value: string | readonly string[];
   readonly noEcho: boolean;
+  /** Set if it has `AllowedValues`, so that even a chosen value is a real one. */
+  readonly isClosed?: true;
 }
 
 export interface ResourceModel {

@@ -183,6 +183,7 @@ function toTaskResult(task: ServiceView['tasks'][number]): TaskResult {
         privateIpv4Address,
         rejectedHost,
         portsWithoutLoopback,
+        openPorts,
         silentPort,
         protocolMismatch,
         ...container

@@ -39,9 +39,17 @@ export function listInventedValues(
   return traceSettings(world, spec).flatMap(({ container, variable, inputs }) =>
     variable && local?.[container.name]?.testVariables.includes(variable)
       ? []
-      : inputs
-          .filter(isInventedInput)
-          .flatMap(({ origin }) => (origin ? toDependency(container, origin, variable) : [])),
+      : inputs.filter(isInventedInput).flatMap(({ origin, stackName }) => {
+          if (origin === undefined) return [];
+          const { model } =
+            listAllStacks([world]).findLast((one) => one.stackName === stackName) ?? {};
+          const isRealValue =
+            origin.input === 'parameter' && model?.parameters[origin.name]?.isClosed;
+          return {
+            ...toDependency(container, origin, variable),
+            ...(isRealValue && { isRealValue }),
+          };
+        }),
   );
 }
 

@@ -59,6 +59,14 @@ export function explainsOutput(
   if (symptom !== undefined || canPreventStart) return true;
   const lines = toLines(output);
   if (dependency.emptyVariables) return namesEmptyVariable(dependency, lines);
+  if (dependency.isRealValue)
+    return (
+      isQuoted(dependency, lines) ||
+      quoteError(lines)
+        .join(' ')
+        .split(/\W+/)
+        .includes(placeholder?.variable ?? '-')
+    );
   const complaint = isRemote || placeholder ? readComplaint(lines, hasExited) : [];
   if (lacksVariable(complaint, definition)) return false;
   if (isQuoted(dependency, lines)) return true;
@@ -164,7 +172,10 @@ export function namesEmptyVariable(
   const isEmptyAddress = (name: string): boolean =>
     ADDRESS_VARIABLE.test(name) && SYMPTOMS['unreadable-address'].test(error);
   // An error about an empty text has the name only in the source that its trace quotes.
-  const told = /(^|\W)(''|"")(\W|$)/.test(error) ? output.slice(-TRACE_LINES).join(' ') : '';
+  const isEmpty = /(^|\W)(''|"")(\W|$)/.test(error);
+  // If the image keeps the argument in a variable, no line need have its name.
+  if (isEmpty && emptyVariables.length > 1) return true;
+  const told = isEmpty ? output.slice(-TRACE_LINES).join(' ') : '';
   const words = `${error} ${told}`.split(/\W+/);
   return emptyVariables.some((name) => words.includes(name) || isEmptyAddress(name));
 }

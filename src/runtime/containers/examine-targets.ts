@@ -8,7 +8,7 @@ import {
 } from './check-protocols.ts';
 import type { TrackedTask } from './context.ts';
 import type { TargetAccess } from './engine.ts';
-import { isOpenToNetwork, listPortsWithoutLoopback } from './listeners.ts';
+import { isOpenToNetwork, listOpenPorts, listPortsWithoutLoopback } from './listeners.ts';
 import type { TargetAddress } from './state.ts';
 import type { TaskTracker } from './task-tracker.ts';
 
@@ -98,9 +98,9 @@ export function createTargetExaminer(
       for (const [container, { status, healthStatus }] of Object.entries(task.containers)) {
         if (status !== 'running' || (healthStatus !== 'UNHEALTHY' && container !== proxy)) continue;
         const table = await targets.readSocketTable(task, container, closing);
-        const ports = listPortsWithoutLoopback(table);
-        if (ports.length > 0)
-          context.emit(env, { type: 'listeners-examined', task: id, container, ports });
+        const [ports, openPorts] = [listPortsWithoutLoopback(table), listOpenPorts(table)];
+        if (openPorts.length > 0)
+          context.emit(env, { type: 'listeners-examined', task: id, container, ports, openPorts });
       }
     },
   };

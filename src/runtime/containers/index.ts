@@ -164,6 +164,7 @@ export {
   createStartError,
   requireValues,
 } from './tasks/start-failure.ts';
+export type { AssumedValue } from './values.ts';
 export {
   type ContainerValues,
   type InventedValue,

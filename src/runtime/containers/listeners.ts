@@ -33,6 +33,12 @@ export function isOpenToNetwork(port: number, table: string): boolean {
   );
 }
 
+export function listOpenPorts(table: string): readonly number[] {
+  return [
+    ...new Set([...table.matchAll(LISTENING)].map(([, , hex = '']) => Number.parseInt(hex, 16))),
+  ];
+}
+
 export function hasListeningSocket(table: string): boolean {
   return table.search(LISTENING) >= 0;
 }

@@ -485,6 +485,8 @@ export interface UnavailableDependency {
     readonly variable?: string;
     readonly value?: string;
   };
+  /** Set if that value is one of `AllowedValues`. It explains only an error that points to it. */
+  readonly isRealValue?: true;
   /** Set if it can define any variable, as an environment file does. */
   readonly setsVariables?: true;
   /** Whether it can also explain a program that is missing or not executable. */
@@ -511,6 +513,7 @@ export interface TaskContainer {
   /** Set if the last health check may have failed for lack of the `Host` header that AWS sends. */
   unknownHost?: UnavailableDependency;
   portsWithoutLoopback?: readonly number[];
+  openPorts?: readonly number[];
   silentPort?: number;
   protocolMismatch?: ProtocolMismatch;
 }
@@ -605,6 +608,7 @@ export type ContainerTaskEvent = {
       readonly container: string;
       /** Open at the task's address, but not on localhost. */
       readonly ports: readonly number[];
+      readonly openPorts?: readonly number[];
     }
   | {
       readonly type: 'task-gone';

@@ -116,3 +116,28 @@ export function isOfVersion(task: ContainerTask, version: TaskVersion): boolean 
     Object.entries(images).every(([name, image]) => isSameImage(image, version.images[name]))
   );
 }
+
+const PASSED = /\s(?:status[=:] ?)?[23]\d\d\b/;
+const LOOPBACK_CLIENT = /(^|[\s:"[])(127\.0\.0\.1|::1)[\s:"\]]/;
+
+/**
+ * Whether a line of an access log shows a health check that has passed. A request for `/` counts
+ * only with the user agent of a load balancer, or from the task itself.
+ */
+export function isPassedCheck(
+  text: string,
+  { checkedPaths = [], spec }: Pick<ContainerTask, 'checkedPaths' | 'spec'>,
+): boolean {
+  const [, path, rest = ''] =
+    /\b(?:GET|HEAD)\b[\s"|]+(\/[^\s"]*)(.*)/.exec(text.slice(0, 1_000)) ?? [];
+  if (path === undefined || !PASSED.test(rest.slice(0, 20)) || /error|fail/i.test(rest))
+    return false;
+  if (rest.includes('ELB-HealthChecker')) return true;
+  const ownPaths = spec.containers
+    .flatMap(({ healthCheck }) => healthCheck?.command ?? [])
+    .flatMap((word) =>
+      [...word.matchAll(/:\/\/[^\s/'"]+(\/[^\s'"]*)?/g)].map(([, one = '/']) => one),
+    );
+  if (ownPaths.includes(path) && LOOPBACK_CLIENT.test(text)) return true;
+  return path !== '/' && checkedPaths.includes(path) && !/Mozilla\/|curl\/|Wget/.test(rest);
+}

@@ -1,11 +1,18 @@
 import type { ContainerDefinition, WorkloadOwner } from '../../aws/task-runtime/index.ts';
-import type { Redaction } from '../../base/common/index.ts';
+import type { EnvironmentKey, Redaction } from '../../base/common/index.ts';
 import { findUserCredentials, replaceCredentials } from '../../base/host/index.ts';
 import type { Variable } from '../variables/index.ts';
 import type { ContainerTask } from './state.ts';
 import { selectImage } from './task-plan.ts';
 
 /** Resolves secrets and placeholders, whose values are never persisted. */
+export interface AssumedValue {
+  readonly kind: 'secret' | 'parameter';
+  /** Its name or ARN. */
+  readonly key: string;
+  readonly value: string;
+}
+
 export interface SecretResolver {
   /** Replaces all placeholders in a string, or names one that cannot be resolved. */
   reveal(owner: WorkloadOwner | null, text: string): string | UnresolvedSecret;
@@ -14,6 +21,8 @@ export interface SecretResolver {
   conceal?(variable: Variable): void;
   /** The names and ARNs that `--secrets-file` has. */
   readonly givenKeys?: readonly string[];
+  /** Lists the secrets and SSM parameters outside the stacks that are taken to exist. */
+  listAssumed?(env: EnvironmentKey): readonly AssumedValue[];
   /** Lists the secrets and SSM parameters for which a container gets a made-up value. */
   listInvented?(
     owner: WorkloadOwner | null,

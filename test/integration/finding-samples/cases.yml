@@ -842,6 +842,8 @@ ORIGIN-UNREACHABLE:
 
 VARIABLE-WITHHELD: { reason: Only a container gets the variables of an environment file }
 
+STATE-IN-ASSET: { reason: Only a deployment in Docker builds an asset }
+
 LIVE-KEY: { reason: Only a container gets the variables of an environment file }
 
 PAGE-CALLS-AWS: { reason: The warning is about the files of a bucket in Docker }

@@ -1,11 +1,17 @@
-import { filterObjects, listContainerDefinitions, SECOND_MS } from '../../../base/common/index.ts';
+import {
+  filterObjects,
+  listContainerDefinitions,
+  namesSetting,
+  quoteError,
+  SECOND_MS,
+} from '../../../base/common/index.ts';
 import {
   type ContainerView,
   getEndTimeMs,
   getUptimeMs,
   type TaskView,
 } from '../../../base/events/index.ts';
-import { WRONG_ARCHITECTURE } from '../../../base/messages/index.ts';
+import { isFailedRequest, WRONG_ARCHITECTURE } from '../../../base/messages/index.ts';
 import { suggestMemoryFixes } from '../fixes/memory.ts';
 import {
   explainExit,
@@ -82,7 +88,10 @@ export function diagnoseExits(service: FailedServiceSnapshot): readonly ServiceF
   const tooShort = hasHealthChecks(service) ? {} : explainShortUptime(uptime);
   if (exitCode === 0)
     return [{ ...(script ?? diagnoseCleanExit(service, name, at, affected)), ...tooShort }];
-  const explained = explainExit(service, name, logTail);
+  const explained = {
+    ...explainExit(service, name, logTail),
+    ...explainRejectedVariable(containerDef, logTail),
+  };
   return [
     {
       code: 'CONTAINER-EXITED',
@@ -96,6 +105,23 @@ export function diagnoseExits(service: FailedServiceSnapshot): readonly ServiceF
       ...tooShort,
     },
   ];
+}
+
+/** The value is not repeated, because it can be secret. */
+function explainRejectedVariable(
+  container: ContainerSnapshot | undefined,
+  logTail: readonly string[],
+): Partial<Pick<ServiceFailureCause, 'path' | 'hint'>> {
+  const error = quoteError(logTail);
+  const variables = filterObjects(container?.properties['Environment']);
+  const index = variables.findIndex(({ Name, Value }) =>
+    namesSetting(error, String(Name), String(Value ?? '')),
+  );
+  if (container === undefined || index === -1 || error.some(isFailedRequest)) return {};
+  return {
+    path: [...container.path, 'Environment', index, 'Value'],
+    hint: `Its error has the name and the value of ${variables[index]?.['Name']}, which the task definition sets. Correct that value, or make the application accept it.`,
+  };
 }
 
 function hasHealthChecks({ service, definition }: FailedServiceSnapshot): boolean {

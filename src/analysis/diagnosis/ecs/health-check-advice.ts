@@ -1,4 +1,5 @@
-import { parseMissingProgram } from '../../../base/events/index.ts';
+import { getAtPath, toStrings } from '../../../base/common/index.ts';
+import { type ContainerView, parseMissingProgram } from '../../../base/events/index.ts';
 import {
   type ContainerSnapshot,
   createPropertyFix,
@@ -37,5 +38,26 @@ export function getHealthCheckAdvice(
     hint: CONNECTION_FAILURE.test(output)
       ? `The health check cannot connect. If ${name} starts slowly, set StartPeriod above its startup time. Otherwise, point the check at the address and port that it listens on.`
       : `Run the health check Command inside ${name} to see why it fails, and make sure that the image contains the program it calls.`,
+  };
+}
+
+/** Explains a check that cannot connect, although the task listens on other ports than the one it requests. */
+export function explainOtherPort(
+  { properties }: ContainerSnapshot,
+  { name, openPorts = [], healthOutput = '' }: ContainerView,
+): Pick<ServiceFailureCause, 'hint'> | undefined {
+  const command = toStrings(getAtPath(properties, ['HealthCheck', 'Command'])).join(' ');
+  const text = `${command} ${healthOutput}`;
+  const [, requested] = /(?:localhost|127\.0\.0\.1|\]|port)[: ](\d{2,5})\b/.exec(text) ?? [];
+  const isOpen = openPorts.some((port) => text.split(/\D+/).includes(`${port}`));
+  if (
+    openPorts.length === 0 ||
+    isOpen ||
+    (!requested && (openPorts.includes(80) || command.includes('$')))
+  )
+    return undefined;
+  if (!CONNECTION_FAILURE.test(healthOutput)) return undefined;
+  return {
+    hint: `The task of ${name} listens on port ${openPorts.join(' and ')}, but the check requests ${requested ? `port ${requested}` : 'another one'}. Point the check at the port of the application, or make the application listen on the port of the check.`,
   };
 }

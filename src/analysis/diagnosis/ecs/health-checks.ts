@@ -5,7 +5,7 @@ import { changeContainerPort } from '../fixes/container-port.ts';
 import { addCaveat, checkStartupTime } from '../fixes/margins.ts';
 import { explainLoopbackCheck, explainLoopbackProxy } from './bound-address.ts';
 import { diagnoseClassicHealthCheck } from './classic-load-balancer.ts';
-import { getHealthCheckAdvice } from './health-check-advice.ts';
+import { explainOtherPort, getHealthCheckAdvice } from './health-check-advice.ts';
 import { explainHostValidation, explainRejectedCommand } from './host-validation.ts';
 import { findRefusingContainer, toInferredCause } from './inferred-faults.ts';
 import { diagnoseLateStart } from './late-start.ts';
@@ -312,6 +312,7 @@ function diagnoseContainerCheck(service: FailedServiceSnapshot): readonly Servic
       resource: containerDef.resource,
       path: [...containerDef.path, 'HealthCheck'],
       ...getHealthCheckAdvice(containerDef, healthOutput),
+      ...explainOtherPort(containerDef, container),
       ...explainRejectedCommand(container),
       ...explainLoopbackCheck(service, containerDef),
       ...(healthOutput === undefined ? {} : { because: `Health check output: ${healthOutput}` }),

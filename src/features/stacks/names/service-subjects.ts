@@ -179,6 +179,7 @@ function describeListedTask(task: ListedTask): JsonObject {
       ({
         logTail,
         portsWithoutLoopback,
+        openPorts,
         silentPort,
         protocolMismatch,
         networkBindings = [],

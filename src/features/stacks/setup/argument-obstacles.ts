@@ -1,5 +1,6 @@
 // Proposes a value for a build argument that the owner passes by hand.
 
+import { isDeepStrictEqual } from 'node:util';
 import {
   createTestServer,
   findServerName,
@@ -44,8 +45,16 @@ export function listArgumentObstacles(
   );
   // The entries replace all earlier ones and all discovered Dockerfiles, so each build is listed.
   const locate = (path: string): string => relative(facts.project.directory, path) || '.';
-  const value = Object.entries(builds).map(
-    ([image, { directory, dockerFile, target, buildArgs }]): JsonObject => {
+  const selected = facts.containers.flatMap(({ definition: { name, image } }) =>
+    targets.flatMap(({ profiles }) => findContainerKey(profiles, name, image) ?? []),
+  );
+  // Discovery can know one build under several keys.
+  const isRepeated = (image: string): boolean =>
+    !selected.includes(image) &&
+    selected.some((key) => isDeepStrictEqual(builds[key], builds[image]));
+  const value = Object.entries(builds)
+    .filter(([image]) => !isRepeated(image))
+    .map(([image, { directory, dockerFile, target, buildArgs }]): JsonObject => {
       const added = empty
         .filter((one) => one.image === image)
         .map(({ name, server }) => [name, server?.address ?? '<test value>']);
@@ -57,8 +66,7 @@ export function listArgumentObstacles(
         ...(target && { target }),
         ...(Object.keys(all).length > 0 && { buildArgs: all }),
       };
-    },
-  );
+    });
   const isWhole = facts.project.listedImages.every(({ image }) => Object.hasOwn(builds, image));
   const isOpen = empty.some(({ server }) => server === undefined);
   const images = { path: ['images'], value, ...(isOpen && { isOpen }) };

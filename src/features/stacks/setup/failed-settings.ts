@@ -1,6 +1,6 @@
 // Withdraws a setting that has failed, because an earlier step may have printed it.
 
-import { quoteError } from '../../../base/common/index.ts';
+import { namesSetting, quoteError } from '../../../base/common/index.ts';
 import { findWantedScale } from '../../../deploy/containers/scaled-services.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import type { ResultDocument } from '../../../output/result/index.ts';
@@ -9,9 +9,10 @@ import {
   type ConfigEntry,
   digestSetting,
   findRejectedAddress,
+  listNamedStandIns,
   nameAddressSettings,
 } from '../../../runtime/containers/index.ts';
-import { type Obstacle, type SetupFacts, selectOutput } from './obstacle.ts';
+import { listEndedContainers, type Obstacle, type SetupFacts, selectOutput } from './obstacle.ts';
 
 const ERROR_LENGTH_MAX = 120;
 const SETTINGS_KEPT = 50;
@@ -34,14 +35,14 @@ function describeFailure({ tx }: DeployContext, subject: string, line: string | 
 
 export function findFailedPreStart(
   context: DeployContext,
+  facts: SetupFacts,
   sinceMs: number,
 ): FailedSetting | undefined {
   const { tx, known } = context;
-  const failed = Object.values(tx.session('docker').world.accounts)
-    .flatMap(({ ecs }) => Object.values({ ...ecs.stoppedTasks, ...ecs.tasks }))
-    .filter(({ createdAtMs }) => createdAtMs >= sinceMs)
-    .flatMap(({ containers }) => containers)
-    .findLast(({ isPreStart }) => isPreStart);
+  const ended = listEndedContainers(tx.session('docker').world);
+  const failed = ended.findLast(
+    ({ isPreStart, createdAtMs }) => isPreStart && createdAtMs >= sinceMs,
+  );
   if (failed === undefined) return undefined;
   const { preStartLine = 'overcast-cfn.yml', logTail } = failed;
   const values = Object.entries(known.containers ?? {}).flatMap(([key, { preStart }]) =>
@@ -50,6 +51,18 @@ export function findFailedPreStart(
       : [],
   );
   const error = quoteError(logTail);
+  // Without the preStart, the application would fail in the same way.
+  const isShared =
+    ended.some(
+      (one) => !one.isPreStart && error[0] && `${quoteError(one.logTail).at(-1)}` === error.at(-1),
+    ) ||
+    facts.containers.some(
+      ({ definition, standIns }) =>
+        definition.name === failed.name &&
+        (listNamedStandIns(standIns, logTail).length > 0 ||
+          definition.environment.some((one) => namesSetting(error, one.name, one.value))),
+    );
+  if (isShared) return undefined;
   return {
     // A line that continues an error is indented.
     text: describeFailure(

@@ -1,5 +1,6 @@
 // What the parts of a setup step share.
 
+import { quoteError } from '../../../base/common/index.ts';
 import type { Stack } from '../../../cloudformation/engine/index.ts';
 import type { DockerProject } from '../../../deploy/targets/open-app.ts';
 import type { SetupHints } from '../../../input/discovery/index.ts';
@@ -40,6 +41,8 @@ export interface SetupFacts {
   };
   /** What the containers have asked the AWS emulator for in vain. */
   readonly missingValues: readonly MissingValue[];
+  /** The names of the containers whose lines the findings quote. */
+  readonly failedContainers?: readonly string[];
   /** What the failed containers printed. The name is unknown for a line that a finding quotes. */
   readonly logs: readonly { readonly container?: string; readonly lines: readonly string[] }[];
 }
@@ -80,4 +83,17 @@ export function selectOutput(
 export function nameResource({ engine }: World, stack: Stack, logicalId: string): string {
   const { stackName } = engine.stacks[stack.rootId ?? stack.stackId] ?? stack;
   return `${stackName}/${logicalId}`;
+}
+
+export function listEndedContainers({ accounts }: World) {
+  return Object.values(accounts)
+    .flatMap(({ ecs }) => Object.values({ ...ecs.stoppedTasks, ...ecs.tasks }))
+    .flatMap(({ createdAtMs, containers }) => containers.map((one) => ({ ...one, createdAtMs })));
+}
+
+export function listQuotedContainers(world: World, quoted: readonly string[]): readonly string[] {
+  const names = listEndedContainers(world)
+    .filter(({ logTail }) => quoteError(logTail).some((line) => quoted.includes(line)))
+    .map(({ name }) => name);
+  return [...new Set(names)];
 }

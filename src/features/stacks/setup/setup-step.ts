@@ -15,6 +15,7 @@ import type { DockerProject } from '../../../deploy/targets/open-app.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
 import { isSelectorName, splitWords } from '../../../input/discovery/index.ts';
+import { isCatalogImage, parseImageName } from '../../../input/images/index.ts';
 import {
   hasReturned,
   type ResultDocument,
@@ -23,6 +24,7 @@ import {
 } from '../../../output/result/index.ts';
 import { formatEntries, showsProgramFault } from '../../../runtime/containers/index.ts';
 import { getStackSettings, type World } from '../../../runtime/world/index.ts';
+import { listAddressObstacles } from './address-obstacles.ts';
 import { listArgumentObstacles } from './argument-obstacles.ts';
 import { listSetupContainers, type SetupContainer, toServiceKey } from './containers.ts';
 import { listDatabaseObstacles } from './database-obstacles.ts';
@@ -41,6 +43,7 @@ import type { MissingImage } from './missing-images.ts';
 import {
   describeServers,
   listMissingValues,
+  listQuotedContainers,
   type Obstacle,
   type SetupFacts,
   selectOutput,
@@ -69,7 +72,8 @@ export async function proposeSetup(
   const quoted = errors.flatMap(({ evidence }) =>
     evidence.filter(({ source }) => source === 'container-log'),
   );
-  const logs = [...(test?.logs ?? []), { lines: quoted.map(({ text }) => text) }];
+  const lines = quoted.map(({ text }) => text);
+  const logs = [...(test?.logs ?? []), { lines }];
   // The copy passes the obstacles that come first, so that it shows those behind them.
   const options = { invent: true, assumeExisting: true, disableRollback: true };
   const rehearsal = await rehearse(context, targets, options);
@@ -85,6 +89,7 @@ export async function proposeSetup(
     hints: project.readHints(),
     inspectImage: await createImageInspector(targets),
     logs,
+    failedContainers: listQuotedContainers(tx.session('docker').world, lines),
     missingValues,
     testOutput: test?.output ?? [],
     isPartial: request.stacks.length > 0,
@@ -101,7 +106,7 @@ export async function proposeSetup(
   const hasWorked = result.stacks.some((stack) =>
     stack.services.some((one) => one.judgment === 'failing' && hasReturned(one)),
   );
-  const preStart = findFailedPreStart(context, sinceMs);
+  const preStart = findFailedPreStart(context, facts, sinceMs);
   // A `preStart` also fails on a wrong address, or without its server.
   const failed = [
     ...listFailedImages(context),
@@ -117,7 +122,7 @@ export async function proposeSetup(
         const output = selectOutput(facts, one);
         return one.hasFiller && output.length > 0 && !showsProgramFault(output, true);
       })) ||
-    early.some(({ isForeseen }) => !isForeseen) ||
+    [...early, ...listAddressObstacles(facts)].some(({ isForeseen }) => !isForeseen) ||
     ['stable', 'undetermined'].includes(result.verdict) ||
     logs.some(({ lines }) => lines.some((line) => showsSymptom(line, 'missing-table')));
   if (!isLocal) return toSetupStep(project, scales, () => undefined);
@@ -138,6 +143,7 @@ export async function proposeSetup(
     ...builds,
     ...later,
     ...edges,
+    ...listAddressObstacles(facts),
     ...listUnstartedServers(running),
   ].map((one) => markTried(context, one));
   // The application has not run behind a failed setting, so only what its output shows is proposed.
@@ -198,8 +204,10 @@ export function toSetupStep(
   const hasBlock = obstacles.some(
     ({ entries = [], options }) => !options && entries.some((one) => !one.isOpen),
   );
-  const entries = obstacles.flatMap((one) => (hasBlock || !one.options ? (one.entries ?? []) : []));
-  const options = obstacles.flatMap((one) => (hasBlock && one.entries ? [] : (one.options ?? [])));
+  // Containers of the same name share a text, but each needs its entries and options.
+  const entries = all.flatMap((one) => (hasBlock || !one.options ? (one.entries ?? []) : []));
+  const needed = all.map((one) => (hasBlock && one.entries ? [] : (one.options ?? [])));
+  const options = [...new Map(needed.map((words) => [words.join(), words])).values()].flat();
   const command = formatCommand(options);
   return {
     obstacles: obstacles.map(({ text, isGuess = false }) => ({ text, isGuess })),
@@ -213,7 +221,7 @@ export function toSetupStep(
 /** A container can need a database and a cache. */
 function mergeLists(entries: NonNullable<Obstacle['entries']>): NonNullable<Obstacle['entries']> {
   return entries.map((entry) => {
-    if (entry.path.at(-1) !== 'servers') return entry;
+    if (!['servers', 'publicUrls'].includes(entry.path.at(-1) ?? '')) return entry;
     const same = entries.filter(({ path }) => `${path}` === `${entry.path}`);
     return { ...entry, value: [...new Set(same.flatMap(({ value }) => [value].flat()))] };
   });
@@ -226,10 +234,10 @@ function listImageObstacles(missing: readonly MissingImage[]): readonly Obstacle
     const words = [...toWords(name), ...toWords(extractName(image))];
     const isNamed = (path: string): boolean =>
       toWords(`${basename(dirname(path))} ${basename(path)}`).some((word) => words.includes(word));
-    // A container that is named after a public image, such as Grafana, is meant to run that image.
+    // A container that is named after a vendor's image, such as grafana/grafana, is meant to run it.
     const isVendor =
       !isPlaceholder &&
-      !image.includes('.dkr.ecr.') &&
+      isVendorImage(image) &&
       toWords(name).some((word) => repository.includes(word));
     const used = Object.values(root.projectBuilds ?? {}).map(({ directory, dockerFile }) =>
       resolve(directory, dockerFile),
@@ -248,6 +256,15 @@ function listImageObstacles(missing: readonly MissingImage[]): readonly Obstacle
     const options = ['--dockerfile', `${name}=${dockerfile}`];
     return { text: `${lack}. ${dockerfile} can build it${choices}`, isGuess: true, options };
   });
+}
+
+/** A vendor publishes under its own name, or as an official image. */
+function isVendorImage(image: string): boolean {
+  const [name = '', owner = ''] = parseImageName(image).repository.split('/').reverse();
+  return (
+    !image.includes('.dkr.ecr.') &&
+    (isCatalogImage(image) || owner === 'library' || (owner !== '' && name.startsWith(owner)))
+  );
 }
 
 function listOptionObstacles(

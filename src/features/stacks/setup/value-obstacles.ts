@@ -33,7 +33,13 @@ export function listValueObstacles(
   facts: SetupFacts,
   taken: readonly ConfigEntry[],
 ): readonly Obstacle[] {
-  return facts.containers.flatMap((container): Obstacle | [] => {
+  const { failedContainers = [] } = facts;
+  const hasFailed = ({ definition }: SetupContainer): boolean =>
+    failedContainers.length === 0 || failedContainers.includes(definition.name);
+  const containers = facts.containers.toSorted(
+    (a, b) => Number(hasFailed(b)) - Number(hasFailed(a)),
+  );
+  return containers.flatMap((container): Obstacle | [] => {
     const { key, definition, standIns } = container;
     const output = selectOutput(facts, container);
     if (output.length === 0) return [];
@@ -45,7 +51,8 @@ export function listValueObstacles(
     // An environment file is in Amazon S3, and can set any variable.
     const unset = definition.unread.includes('environmentFiles') ? listUnsetVariables(output) : [];
     const named = [...listOpen(listNamedStandIns(standIns, output)), ...unset];
-    const names = named.length > 0 ? named : listOpen(standIns);
+    const names =
+      named.length > 0 ? named : listOpen(standIns.filter((one) => !one.dependency?.isRealValue));
     if (names.length === 0 || (named.length === 0 && !container.service)) return [];
     const entries = names.map((name) => {
       const [value] = named.length > 0 ? listSafeExamples(facts, name) : [];
@@ -60,7 +67,7 @@ export function listValueObstacles(
     const lack = `Container ${definition.name} has ${names.length === 1 ? 'a placeholder' : 'placeholders'} in ${formatNames(names)}`;
     return named.length > 0
       ? {
-          text: `${lack}, which its error points to. Give it a test value`,
+          text: `${lack}${hasFailed(container) ? ', which its error points to' : ' too'}. Give it a test value`,
           entries,
           isGuess: entries.some((one) => !one.isOpen),
         }

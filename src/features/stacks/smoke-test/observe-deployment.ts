@@ -14,12 +14,13 @@ import type { TestResult } from '../../../output/result/index.ts';
 import { describeWithheldOutputs, skipTest } from '../../../output/result/index.ts';
 import { isRealTime, requireBackend } from '../../../runtime/backends/backends.ts';
 import { maskContainerOutput } from '../../../runtime/backends/containers/saved-output.ts';
+import { isPassedCheck } from '../../../runtime/containers/task-plan.ts';
 import type { World } from '../../../runtime/world/index.ts';
 import { awaitListeners } from './await-listeners.ts';
 import { listDatabaseVariables } from './database-urls.ts';
 import { executeTest } from './execute-test.ts';
 import { writeOutputsFile } from './outputs-file.ts';
-import { collectTestInputs } from './test-inputs.ts';
+import { collectTestInputs, describeTestUrl } from './test-inputs.ts';
 import { watchExits } from './watch-exits.ts';
 
 const KEPT_LINES = 200;
@@ -115,7 +116,7 @@ async function runSmokeTest(
       typeof request.test === 'string' &&
       /\bOVERCAST_CFN_URL\b/.test(request.test) &&
       inputs.env['OVERCAST_CFN_URL'] === undefined;
-    const hints = end.status === 'failed' ? listHints(world) : [];
+    const hints = end.status === 'failed' ? [...describeTestUrl(stacks), ...listHints(world)] : [];
     const shown = end.status === 'passed' ? [] : logs.filter(({ lines }) => lines.length > 0);
     return {
       ...end,
@@ -154,15 +155,16 @@ async function recordLogs(
   const access = await requireBackend(backends, world.kind).server?.openContainers(world, stateDir);
   const running = Object.values(world.docker)
     .flatMap(({ tasks }) => Object.values(tasks))
-    .flatMap(({ spec: { task }, containers }) =>
-      Object.entries(containers).flatMap(([container, { status }]) =>
-        status === 'running' ? { task, container } : [],
+    .flatMap((source) =>
+      Object.entries(source.containers).flatMap(([container, { status }]) =>
+        status === 'running' ? { task: source.spec.task, container, source } : [],
       ),
     );
   return Promise.all(
-    running.map(async (one) => {
+    running.map(async ({ source, ...one }) => {
       const lines: string[] = [];
       const add = (text: string): void => {
+        if (isPassedCheck(text, source)) return;
         if (lines.push(text) > 2 * KEPT_LINES)
           lines.splice(0, lines.length, ...summarizeOutput(lines, KEPT_LINES / 4));
       };

@@ -12,6 +12,7 @@ import { NO_EMULATOR } from '../../../runtime/backing/index.ts';
 import { findInboxUrl } from '../../../runtime/world/index.ts';
 import { findEmulatorUrl, localizeOutputs } from './local-outputs.ts';
 import { findTaskUrl, toWebUrl } from './test-url.ts';
+import { findUrlTargets, type UrlTargets } from './url-targets.ts';
 
 /** If several stacks have the same key, the last one has the short name. */
 export function collectTestInputs(
@@ -39,7 +40,9 @@ export function collectTestInputs(
     value === undefined ? [] : [[key, value] as const],
   );
   const { world, stack } = assertDefined(deployed.at(-1), 'a test has a stack');
+  const candidates = listTestUrls(deployed);
   const [url] = [
+    ...candidates.map((one) => one.url),
     ...stacks.toReversed().flatMap(({ urls }) => urls),
     ...deployed.toReversed().flatMap((one) => findTaskUrl(one.world, one.stack) ?? []),
   ];
@@ -50,6 +53,9 @@ export function collectTestInputs(
     env: {
       ...Object.fromEntries(outputs.map(([key, value]) => [`OUTPUT_${key}`, value])),
       ...(url && { OVERCAST_CFN_URL: toWebUrl(world, url) }),
+      ...Object.fromEntries(
+        candidates.toReversed().map((one) => [one.variable, toWebUrl(world, one.url)]),
+      ),
       ...databases,
       ...(mailUrl && { OVERCAST_CFN_MAIL_URL: mailUrl }),
       ...listSignInVariables(deployed),
@@ -60,6 +66,45 @@ export function collectTestInputs(
       AWS_DEFAULT_REGION: stack.place.region,
     },
   };
+}
+
+interface TestUrl extends UrlTargets {
+  readonly url: string;
+  readonly logicalId: string;
+  /** The first URL of a resource has this variable. */
+  readonly variable: string;
+}
+
+/** Lists those that lead to a service first, and otherwise those of the last stack. */
+function listTestUrls(deployed: readonly DeployedStack[]): readonly TestUrl[] {
+  const all = deployed.toReversed().flatMap(({ world, stack }) =>
+    listStackTree(world.engine, stack)
+      .flatMap((member) => getLocalListeners(world, member).urls ?? [])
+      .filter(({ servesOnlyFiles }) => !servesOnlyFiles)
+      .map(({ url, logicalId }) => {
+        const variable = `OVERCAST_CFN_URL_${logicalId.replace(/\W/g, '_')}`;
+        return { url, logicalId, variable, ...findUrlTargets(world, url) };
+      }),
+  );
+  return all.toSorted((a, b) => Number(b.leadsToService) - Number(a.leadsToService));
+}
+
+/** Says what the URL of a failed test leads to, if that is in doubt. */
+export function describeTestUrl(deployed: readonly DeployedStack[]): readonly string[] {
+  const [own, ...rest] = listTestUrls(deployed);
+  if (own === undefined) return [];
+  const others = rest.filter((one) => one.leadsToService && one.logicalId !== own.logicalId);
+  const entry = others.find(({ isCalled }) => !isCalled) ?? others[0];
+  const reason = own.isCalled && !entry?.isCalled ? ', which no other service calls' : '';
+  return [
+    own.emptyGroups[0] &&
+      `No service has the target group ${own.emptyGroups.join(' or ')}, so ${own.logicalId} answers its requests with 503, as on AWS. Add it to the LoadBalancers of a service.`,
+    !own.leadsToService &&
+      !own.emptyGroups[0] &&
+      `No listener of ${own.logicalId} forwards requests.`,
+    entry &&
+      `OVERCAST_CFN_URL was ${own.url} (${own.logicalId}). To test ${entry.logicalId}${reason}, use ${entry.variable}.`,
+  ].flatMap((text) => text || []);
 }
 
 /** Each pool and client has variables that end with its logical ID. The first also has them without. */
@@ -98,7 +143,7 @@ export function inheritVariables(
   const kept = Object.entries(own)
     .filter(
       ([name]) =>
-        !/^(AWS_|OVERCAST_CFN_(DATABASE_URL|COGNITO_))/i.test(name) && !stale.includes(name),
+        !/^(AWS_|OVERCAST_CFN_(DATABASE_URL|COGNITO_|URL_))/i.test(name) && !stale.includes(name),
     )
     .map(([name, value = '']) => [name, replaceCredentials(value, credentials)]);
   const earlier = own['no_proxy'] || own['NO_PROXY'];

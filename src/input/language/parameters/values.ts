@@ -217,7 +217,8 @@ function createParameter(
   const { name, type, kind, noEcho } = declaration;
   const content = kind.fromSsm ? resolveSsmParameter(text, declaration, sources) : text;
   const value = kind.list ? splitListValue(content) : content;
-  if (!noEcho) return { model: { type, shown: text, value, noEcho }, value };
+  const closed = declaration.allowedValues && ({ isClosed: true } as const);
+  if (!noEcho) return { model: { type, shown: text, value, noEcho, ...closed }, value };
   const model = { type, shown: MASK, noEcho };
   // Already tokenized by the parent stack or an earlier command.
   if (findToken(content) !== undefined) return { model: { ...model, value }, value };

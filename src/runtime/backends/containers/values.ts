@@ -1,6 +1,7 @@
 import type { InventedValue, SecretResolver } from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
+import { listAssumedValues } from './assumed-values.ts';
 import { revealReferences } from './database-references.ts';
 import { inventSecret, toInvention } from './invented-secrets.ts';
 import { createResolver } from './resolver.ts';
@@ -27,6 +28,7 @@ export function createValueSource(
     });
   return {
     ...create(),
+    listAssumed: (env) => listAssumedValues(worlds, env),
     listInvented(owner, { environment, secrets, entryPoint, command, healthCheck }) {
       const list = (read: (resolver: SecretResolver) => unknown, variable?: string) => {
         const found: InventedValue[] = [];

@@ -6,7 +6,7 @@ import type { BackingContext } from '../context.ts';
 import { createBucketFiller } from './bucket-files.ts';
 import { createEmulatorClient, type EmulatorAddress } from './client.ts';
 import { createMotoConnector, type EmulatorConnection } from './connect-moto.ts';
-import { listGivenResources } from './given-values.ts';
+import { listAssumedResources, listGivenResources } from './given-values.ts';
 import { readRequests } from './observer.ts';
 import {
   deleteObsoleteResources,
@@ -85,10 +85,12 @@ export function createEmulator(context: BackingContext, state: EmulatorState): E
     state,
     present,
     createClient: (region) => createEmulatorClient(local, { accountId, region }, host.closing),
-    // An earlier file's value must not become a placeholder.
+    // An earlier file's value is stored only once, so it does not become a placeholder.
     reveal: (resource) =>
       resource.properties['Value'] === '' && !isGiven(resource)
-        ? undefined
+        ? listAssumedResources(context.values, { accountId, region: resource.region }, []).find(
+            (one) => omitSameNames([resource], [one.resource]).length === 0,
+          )?.value
         : revealValue(context, accountId, remote, resource),
     takeNewValue(resource) {
       const isNew = isGiven(resource) && !stored.has(resource.arn);

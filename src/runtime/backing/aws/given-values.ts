@@ -1,8 +1,8 @@
 // The secrets and parameters that an application reads through an SDK, but no stack defines.
 
 import type { Environment } from '../../../base/common/index.ts';
-import { formatArn, toArray } from '../../../base/common/index.ts';
-import type { MissingValue } from '../../containers/index.ts';
+import { formatArn, toArray, toEnvironmentKey } from '../../../base/common/index.ts';
+import type { MissingValue, SecretResolver } from '../../containers/index.ts';
 import type { EmulatedResourceId } from '../../world/index.ts';
 import type { EmulatorClient } from './client.ts';
 import { EmulatorResponseError } from './client.ts';
@@ -51,6 +51,19 @@ export function listGivenResources(
       ...(isParameterName ? [toParameter(key, region)] : []),
     ];
   });
+}
+
+/** Lists what `--invent` assumes to exist, with the values that the templates get. */
+export function listAssumedResources(
+  values: SecretResolver,
+  env: Environment,
+  arns: readonly string[],
+): readonly { readonly resource: EmulatedResourceId; readonly value: string }[] {
+  return (values.listAssumed?.(toEnvironmentKey(env)) ?? []).flatMap(({ kind, key, value }) =>
+    listGivenResources([key], env, arns).flatMap((resource) =>
+      resource.kind === kind ? { resource, value } : [],
+    ),
+  );
 }
 
 /** Returns what a request reads, if the emulator lacks it. */

@@ -21,7 +21,7 @@ import { listRehearsedTasks } from '../rehearsal.ts';
 import { COGNITO, describePool, findPoolUsage } from '../sign-in/usage.ts';
 import { describeCoverage, describeEmulatedResource } from './coverage.ts';
 import { createEmulator, type Emulator, type EmulatorStatus, toEmulatorKey } from './emulator.ts';
-import { listGivenResources } from './given-values.ts';
+import { listAssumedResources, listGivenResources } from './given-values.ts';
 import { describeMoto, MOTO_IMAGE, saveMoto } from './moto.ts';
 import { listEmulatedResources, omitSameNames } from './resources.ts';
 import { needsExport } from './store-transfers.ts';
@@ -74,7 +74,16 @@ export function createAwsService(context: BackingContext): AwsService {
       endpoint !== undefined ||
       (!host.cluster && findPoolUsage(context, key, task.spec, usage.used).used.length > 0) ||
       (isLocal && (usage.readsValues ?? given.length > 0));
-    const start = () => startEmulator(env.accountId, endpoint, task.owner.images, given);
+    // Placeholders go only to our own emulator, because nobody has asked for them.
+    const assumed = isLocal && !endpoint ? listAssumedResources(values, env, usage.external) : [];
+    const all = [
+      ...omitSameNames(
+        assumed.map(({ resource }) => resource),
+        given,
+      ),
+      ...given,
+    ];
+    const start = () => startEmulator(env.accountId, endpoint, task.owner.images, all);
     return { resources, usage, endpoint, start: isNeeded ? start : undefined };
   };
   let awaitsValues = Boolean(values.givenKeys?.length);

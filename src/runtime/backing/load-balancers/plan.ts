@@ -36,6 +36,8 @@ export interface ProxyPlan
   readonly seed: string;
   /** The DNS name and the records that point to it, in lowercase. */
   readonly hostnames: readonly string[];
+  /** The names of `publicUrls` that lead to it from tasks too. */
+  readonly aliases?: readonly string[];
   readonly healthy: readonly PlannedTarget[];
   /** Set if its stack is stopped, and no other stack has targets. It keeps its ports. */
   readonly isPaused?: boolean;

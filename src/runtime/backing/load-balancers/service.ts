@@ -15,6 +15,7 @@ import {
 import { createEcsContext, getAccount } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import { createEntryProxy, saveConfiguredUrls } from '../public-urls/entry-proxy.ts';
+import { listConfiguredNames } from '../public-urls/plan.ts';
 import { listRehearsedStackIds, type WarmingService } from '../rehearsal.ts';
 import { isAppRunnerInstance, listConnections } from '../workloads.ts';
 import { planAppRunnerProxies, REQUEST_TIMEOUT_SECONDS } from './apprunner.ts';
@@ -115,7 +116,7 @@ function planAll(context: BackingContext): readonly ProxyPlan[] {
   const loadBalancers = planProxies(context);
   const balanced = loadBalancers.flatMap(({ groups }) => Object.keys(groups));
   return [
-    ...loadBalancers,
+    ...loadBalancers.map((plan) => ({ ...plan, aliases: listConfiguredNames(context, plan) })),
     ...planAppRunnerProxies(context),
     ...planServiceProxies(context, balanced),
   ];
@@ -159,8 +160,9 @@ async function applyPlan(context: ProxyContext, plan: ProxyPlan): Proxy['outcome
     const targets = await resolveTargets(context, plan);
     const ports = listeners.map(({ port, hostPort }) => ({ port, hostPort, address }));
     const inner = (plan.innerListeners ?? []).map((listener) => ({ ...listener, hostPort: 0 }));
+    const aliases = [...hostnames, ...(plan.aliases ?? [])];
     const config = buildProxyConfig({ ...plan, listeners: [...listeners, ...inner], targets });
-    return await context.runner.apply({ key, images, aliases: hostnames, ports, ...config });
+    return await context.runner.apply({ key, images, aliases, ports, ...config });
   } catch (error) {
     if (!(error instanceof BackingError)) throw error;
     save({ listeners: [], error: error.message });
@@ -213,8 +215,12 @@ async function prepareClient(
   const provided: string[] = [];
   const unavailable: UnavailableDependency[] = [];
   for (const plan of planAll(context)) {
-    const hostnames = plan.hostnames.filter((name) => plan.env === env && text.includes(name));
-    if (hostnames.length === 0) continue;
+    // A configured name can be in a file of the image.
+    const hostnames = [
+      ...plan.hostnames.filter((name) => text.includes(name)),
+      ...(plan.aliases ?? []),
+    ];
+    if (plan.env !== env || hostnames.length === 0) continue;
     const outcome = await updateProxy(context, plan);
     const hasOnlyTls = plan.listeners.every(({ protocol }) => /^(HTTPS|TLS)$/.test(protocol));
     for (const host of hostnames) {

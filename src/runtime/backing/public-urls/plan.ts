@@ -9,12 +9,15 @@ import {
   containsWord,
   filterObjects,
   formatArn,
+  listContainerKeys,
   parseEnvironmentKey,
+  type StackId,
 } from '../../../base/common/index.ts';
 import type { World } from '../../world/index.ts';
 import {
   createEcsContext,
   findInboxUrl,
+  findServiceStack,
   getAccount,
   INBOX_ORIGIN,
   INBOX_PORT,
@@ -125,23 +128,56 @@ function findUpstream(
   })[0];
 }
 
-function describeApplications(world: World, { id, env, groups }: ProxyPlan): Applications {
-  const { ecs } = getAccount(world, env);
-  const services = Object.values(ecs.services).flatMap(
-    ({ arn, status, deployments: [primary] }) => {
-      if (status !== 'ACTIVE' || !primary) return [];
-      const { settings, taskDefinition } = primary.revision;
-      const own = filterObjects(settings['loadBalancers']).map((one) =>
-        String(one['targetGroupArn'] ?? one['loadBalancerName']),
-      );
-      if (arn !== id && !own.some((group) => group in groups)) return [];
-      return {
-        arn,
-        own,
-        containers: ecs.taskDefinitions[taskDefinition]?.containerDefinitions ?? [],
-      };
-    },
+/** Lists the hosts of `publicUrls` whose every URL a listener can answer. No local listener has TLS. */
+export function listConfiguredNames(
+  { world, known }: Pick<BackingContext, 'world' | 'known'>,
+  plan: ProxyPlan,
+): readonly string[] {
+  // A caller can start before the service that has the entry.
+  const urls = listServices(world, plan).flatMap(({ arn, containers }) => {
+    const stack = findServiceStack(world, arn);
+    const { stackName } = world.engine.stacks[stack?.rootId ?? ('' as StackId)] ?? stack ?? {};
+    const service = Object.values(stack?.resources ?? {}).find(
+      (one) => one.physicalId === arn,
+    )?.logicalId;
+    const entries = containers
+      .flatMap(({ name }) => listContainerKeys({ stackName, service, container: name }))
+      .flatMap((key) => known?.containers?.[key]?.publicUrls ?? []);
+    return [...entries, ...(world.docker[plan.env]?.configuredUrls?.[arn] ?? [])];
+  });
+  const isAnswered = (url: string): boolean =>
+    url.startsWith('http:') &&
+    plan.listeners.some(
+      (one) => one.port === splitOrigin(url).port && /^(HTTP|TCP)$/.test(one.protocol),
+    );
+  return [...new Set(urls.map((url) => splitOrigin(url).host))].filter(
+    (host) =>
+      !plan.hostnames.includes(host) &&
+      host !== 'localhost' &&
+      urls.every((url) => splitOrigin(url).host !== host || isAnswered(url)),
   );
+}
+
+function listServices(world: World, { id, env, groups }: ProxyPlan) {
+  const { ecs } = getAccount(world, env);
+  return Object.values(ecs.services).flatMap(({ arn, status, deployments: [primary] }) => {
+    if (status !== 'ACTIVE' || !primary) return [];
+    const { settings, taskDefinition } = primary.revision;
+    const own = filterObjects(settings['loadBalancers']).map((one) =>
+      String(one['targetGroupArn'] ?? one['loadBalancerName']),
+    );
+    if (arn !== id && !own.some((group) => group in groups)) return [];
+    return {
+      arn,
+      own,
+      containers: ecs.taskDefinitions[taskDefinition]?.containerDefinitions ?? [],
+    };
+  });
+}
+
+function describeApplications(world: World, plan: ProxyPlan): Applications {
+  const { id, env } = plan;
+  const services = listServices(world, plan);
   const containers = services.flatMap((one) => one.containers);
   const { account } = createEcsContext(world, env);
   const text = JSON.stringify(

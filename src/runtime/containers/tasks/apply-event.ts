@@ -97,7 +97,9 @@ export function applyTaskEvent(context: ContainerStepContext, event: ContainerTa
     case 'host-examined':
       return recordHostFindings(context, task, event.container, event);
     case 'listeners-examined':
-      getContainerState(task, event.container).portsWithoutLoopback = event.ports;
+      if (event.ports[0])
+        getContainerState(task, event.container).portsWithoutLoopback = event.ports;
+      if (event.openPorts) getContainerState(task, event.container).openPorts = event.openPorts;
       return;
     case 'silent-port-found':
       getContainerState(task, event.container).silentPort = event.port;

@@ -18,7 +18,8 @@ export function toTaskContainerViews({
   return spec.containers.map(({ name, image, healthCheck }) => {
     const state = assertDefined(containers[name], 'every defined container has state');
     const { status, exitCode, reason, startedAtMs, healthStatus, healthOutput, logTail } = state;
-    const { bindings, rejectedHost, portsWithoutLoopback, silentPort, taskMemoryUse } = state;
+    const { bindings, rejectedHost, portsWithoutLoopback, openPorts, silentPort, taskMemoryUse } =
+      state;
     return {
       name,
       image,
@@ -33,6 +34,7 @@ export function toTaskContainerViews({
       ...(address?.ipv4 && { privateIpv4Address: address.ipv4 }),
       ...(rejectedHost && { rejectedHost }),
       ...(portsWithoutLoopback && { portsWithoutLoopback }),
+      ...(openPorts && { openPorts }),
       ...(state.isPreStart && { isPreStart: true }),
       ...(state.preStartLine && { preStartLine: state.preStartLine }),
       ...(silentPort && { silentPort }),
