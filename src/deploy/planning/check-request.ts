@@ -4,6 +4,7 @@ import {
   digestSecret,
   type Environment,
   formatArn,
+  getOwnMember,
   indexOrigins,
   type Origin,
   type StackId,
@@ -17,7 +18,6 @@ import {
   addAttributePlaceholders,
   type CompiledTemplate,
   type CompileInputs,
-  findFormerNames,
   type GeneratedPlaceholder,
   hasPendingToken,
   readPlaceholderTable,
@@ -40,7 +40,7 @@ import { getRegistry } from '../workspace/transaction.ts';
 import { compileOnce } from './compile-once.ts';
 import { createLookups, type LookupAssumptions } from './lookups.ts';
 import { createPendingOutputs, type OutputNames, type PendingOutputs } from './pending-outputs.ts';
-import { describeChangedValues, renamePlaceholders } from './placeholder-table.ts';
+import { describeChangedValues, listRenames, renamePlaceholders } from './placeholder-table.ts';
 import { omitRejectedParts } from './rejected-parts.ts';
 import { describeUnfilledParameters, isFirstSsmValue } from './ssm-origins.ts';
 import { findUnknownAttributes } from './unknown-attributes.ts';
@@ -194,7 +194,7 @@ function compileRequest(
       const stored = existing.model.parameters[name];
       return stored === undefined || stored.noEcho || stored.shown === value;
     });
-  const formerNames = isNew ? {} : findFormerNames(existing.model, template);
+  const formerNames = isNew ? {} : listRenames(existing.model, target);
   const inputs: CompileInputs = {
     ...place,
     stackName,
@@ -244,7 +244,11 @@ function compileRequest(
       !hasPendingToken(shown) &&
       model.origins?.inputs[`parameter ${name}`]?.kind !== 'invented'
     )
-      noteUpdateRead(world, `parameter ${name} of ${stackName}`, shown);
+      noteUpdateRead(
+        world,
+        `parameter ${getOwnMember(formerNames, name) ?? name} of ${stackName}`,
+        shown,
+      );
   const inventions = [...(target.inventions ?? []), ...result.inventions];
   const body = {
     original,

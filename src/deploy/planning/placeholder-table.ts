@@ -1,13 +1,16 @@
 // Finds one placeholder for each unknown that several stacks or revisions read.
 
 import {
+  findFormerNames,
   getValueFormat,
   type PlaceholderTable,
   readPlaceholderTable,
   type StackModel,
   type UnknownValue,
 } from '../../input/language/index.ts';
+import { parseTemplate } from '../../input/template/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
+import { getDeclarations } from '../workspace/stored-parameters.ts';
 
 interface StackUnknowns {
   readonly target: StackTarget;
@@ -79,6 +82,29 @@ export function describeChangedValues(before: StackModel, after: StackModel): re
       ? `The ${key.replace(/^ssm/, 'SSM parameter')} gets a new placeholder, because the template does not accept the previous one`
       : [];
   });
+}
+
+/** Returns the former name of each renamed parameter, unless the deploy command also gives it another variable. */
+export function listRenames(
+  { parameters, body }: StackModel,
+  target: StackTarget,
+): { readonly [name: string]: string } {
+  const { template, parameterVariables = {}, deployedAs } = target;
+  const declared = getDeclarations(target);
+  if (!body || Object.keys(parameters).every((name) => Object.hasOwn(declared, name))) return {};
+  const toLetters = (text = ''): string => text.toLowerCase().replace(/[^a-z\d]/g, '');
+  const renames = findFormerNames(parseTemplate(body.original, template.file), template);
+  const kept = Object.entries(renames).filter(([name, former]) => {
+    const [before, after] = [deployedAs?.parameterVariables?.[former], parameterVariables[name]];
+    // The variable can be named after the parameter.
+    return (
+      !before ||
+      !after ||
+      before === after ||
+      toLetters(before).replace(toLetters(former), toLetters(name)) === toLetters(after)
+    );
+  });
+  return Object.fromEntries(kept);
 }
 
 /** Gives each renamed parameter the placeholder of its former name. */

@@ -74,6 +74,12 @@ function repairPart(body: JsonObject, [section, id = '', key = '']: readonly str
     return delete body[section];
   if (!TOP_LEVEL.has(section)) return repairKeys(body, section, TOP_LEVEL);
   const entry = toObject(toObject(body[section])[id]);
+  if (section === 'Parameters' && key === 'Type') {
+    const type = String(entry[key]);
+    const value = type.includes('List') ? 'CommaDelimitedList' : 'String';
+    entry[key] = type.includes('SSM') ? `AWS::SSM::Parameter::Value<${value}>` : value;
+    return entry[key] !== type;
+  }
   if (section === 'Parameters')
     return key === 'Description' ? delete entry[key] : repairKeys(entry, key, PARAMETER_KEYS);
   const facts = section === 'Resources' && getRegistry().facts(String(entry['Type']));

@@ -123,6 +123,8 @@ export interface StackTarget extends StackIdentity, StackValues {
   readonly continuesPastErrors?: boolean;
   /** In a base, the name under which the change creates a second stack from the template. */
   readonly renamedTo?: string;
+  /** The variables from which its deploy command computes the unknown value of a parameter. */
+  readonly parameterVariables?: { readonly [parameter: string]: string };
   /** Its version in the base that it updates. */
   readonly deployedAs?: StackTarget | undefined;
   readonly importers?: StackSettings['importers'];

@@ -84,6 +84,15 @@ function toWarning(
     const written = `the value in the ${version === 'head' ? 'base' : 'change'}`;
     return `${unknown.input} ${unknown.name} and ${other ? `${other.input} ${other.name}` : written}`;
   });
+  // An option must name a parameter of the new version.
+  const removed = open
+    .flatMap(({ unknown, other, version }) => (version === 'base' ? unknown : (other ?? [])))
+    .filter(({ input }) => input === 'parameter');
+  const entries = removed.map(({ name }) => `${name}: <value>`).join(', ');
+  const remedies = [
+    describeRemedies(unknowns.filter((one) => !removed.includes(one))),
+    entries && `For the base, add to overcast-cfn.yml:  parameters: { ${entries} }`,
+  ];
   const { fix, suggestedFix, cdkFix, locatedIn, ...finding } = fault;
   const isShown = stacks.some(({ stackName }) => stackName === fault.stackName);
   return {
@@ -92,7 +101,7 @@ function toWarning(
     severity: 'warning',
     title: `${fault.title.replace(/\.$/, '')} (only if these differ: ${pairs.join('; ')})`,
     hint: [
-      `No file has the value. ${describeRemedies(unknowns)}`,
+      `No file has the value. ${remedies.filter(Boolean).join(' ')}`,
       fault.hint && `If they differ: ${fault.hint}`,
     ]
       .filter(Boolean)

@@ -172,6 +172,8 @@ export interface ProjectStack {
   readonly enabling?: readonly string[];
   /** The parameters that its deploy command certainly leaves as they are. */
   readonly keptParameters?: readonly string[];
+  /** @internal The variables from which its command computes the unknown value of a parameter. */
+  readonly parameterVariables?: { readonly [parameter: string]: string };
   /** In a base, the name under which the change deploys the template. This stack then stays beside it. */
   readonly renamedTo?: string;
   /** Set if only a guessed link or an attachment brings it in. */
@@ -232,6 +234,8 @@ export interface StackDeployment {
   readonly hasUnreadValues: boolean;
   /** Set if a part of the file was not understood, so that all it says is a guess. */
   readonly isPartlyRead?: true;
+  /** The variables from which the command computes each such value. */
+  readonly variables?: { readonly [parameter: string]: string };
   /** The parameters that certainly keep their values in an update. */
   readonly kept: readonly string[];
 }

@@ -282,6 +282,21 @@ describe('an export that is removed with its import', () => {
       assert.deepEqual([run.code, listNewCodes(run.result)], [code, codes]);
     });
 
+  test('fails if the importer, which the configuration puts first, needs a new export', (t) => {
+    const config = { 'overcast-cfn.yml': 'stacks: { news: { dependsOn: [web] } }\n' };
+    const base = { ...importing, 'news.json': JSON.stringify(exported) };
+    const renamed = Object.entries(base).map(([name, text]) => [
+      name,
+      text.replace('"news"', '"letters"'),
+    ]);
+    assert.equal(check(t, base, { ...Object.fromEntries(renamed), ...config }).code, 2);
+    assert.equal(
+      check(t, base, { ...toFiles(), 'news.json': JSON.stringify(topic), ...config }, '--strict')
+        .code,
+      0,
+    );
+  });
+
   test('passes if a pipeline that is not read names the importer first', (t) => {
     const codes = [
       ['web', 'news'],
@@ -318,4 +333,41 @@ test('a blocked check prints three entries, and one without a reason works with 
   const { code, stdout } = run();
   assert.equal(code, 0);
   assert.match(stdout, /without a\s+reason/);
+});
+
+test('a renamed parameter that gets another variable can differ', (t) => {
+  const version = (name: string, variable: string) => ({
+    ...toFiles(addDatabase({ DBInstanceIdentifier: ref(name) }), { [name]: STRING }),
+    'deploy.sh': `aws cloudformation deploy --stack-name web --template-file web.json --capabilities CAPABILITY_IAM --parameter-overrides ${name}="$${variable}"\n`,
+  });
+  const codes = ['OLD_NAME', 'NEW_NAME', 'SALES'].map(
+    (variable) =>
+      check(t, version('OldName', 'OLD_NAME'), version('NewName', variable), '--strict').code,
+  );
+  assert.deepEqual(codes, [0, 0, 6]);
+});
+
+test('an allowed value is named if it loses data or is removed, also under a new name', (t) => {
+  const version = (name: string, large: string, AllowedValues = ['small', 'large']) =>
+    toFiles(
+      addDatabase({ DBInstanceIdentifier: { 'Fn::FindInMap': ['Names', ref(name), 'Db'] } }),
+      { [name]: { ...STRING, AllowedValues } },
+      { Mappings: { Names: { small: { Db: 'few' }, large: { Db: large } } } },
+    );
+  const list = (head: Files) => listNewCodes(check(t, version('Size', 'many'), head).result);
+  assert.deepEqual(list(version('Tier', 'many')), []);
+  for (const name of ['Size', 'Tier'])
+    assert.ok(list(version(name, 'more')).includes('DATA-LOSS'), name);
+  assert.deepEqual(list(version('Size', 'many', ['small'])), ['TEMPLATE-REFUSED']);
+});
+
+test('a new fault is reported behind an old invalid type of a parameter', (t) => {
+  const version = (Memory: string) =>
+    toFiles((all) => Object.assign(all.Task.Properties, { Memory }), { Team: { Type: 'Strin' } });
+  assert.deepEqual(
+    listNewCodes(check(t, version('512'), version('500')).result).filter(
+      (code) => code !== 'BASE-FAILED',
+    ),
+    ['ECS-TASK-SIZE'],
+  );
 });

@@ -46,8 +46,34 @@ export const reportEarlyImports: FindingSource = async ({ all, loaded: { files }
         });
         reports.push({ findings: [finding], belongsToChange: true });
       }
+  for (const subject of base ? all : []) reports.push(...(await reportReversedImports(subject)));
   return reports;
 };
+
+/** Such an import gets a placeholder, because its link would contradict the stated order. */
+async function reportReversedImports(subject: CheckedEnvironment): Promise<readonly Report[]> {
+  const { stacks } = subject.project;
+  const reports: Report[] = [];
+  for (const provider of stacks)
+    for (const user of stacks.filter(({ name }) => provider.dependsOn?.includes(name))) {
+      const names = await listMissingNames(subject, user, provider);
+      const exports = names.filter((name) => name.startsWith('export '));
+      if (exports.length === 0) continue;
+      const finding = toFindingResult({
+        code: 'DEPLOY-COMMAND-INVALID',
+        severity: 'error',
+        stackName: user.template,
+        logicalId: null,
+        key: exports,
+        title: `Stack ${user.name} needs the ${exports.join(', ')} of stack ${provider.name}, which is deployed after it`,
+        where: null,
+        evidence: [],
+        hint: `Add the new export in one change, and use it in the next.`,
+      });
+      reports.push({ findings: [finding], belongsToChange: true });
+    }
+  return reports;
+}
 
 /** What the base provides or needs exists already, and so does what the account has. */
 async function listMissingNames(

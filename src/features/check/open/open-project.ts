@@ -187,6 +187,7 @@ function openTemplate(
       openParameters: Object.keys(getDeclarations(opened)).filter(
         (key) => !stack.keptParameters?.includes(key),
       ),
+      ...(stack.parameterVariables && { parameterVariables: stack.parameterVariables }),
       ...(importers.length > 0 && { importers }),
       ...(stack.renamedTo && { renamedTo: stack.renamedTo }),
       ...(stack.isAttached && { isAttached: true as const }),

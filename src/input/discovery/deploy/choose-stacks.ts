@@ -139,6 +139,9 @@ function addDeployment(
       ...(guesses.length > 0 && { origins: [...(fields.origins ?? []), ...guesses] }),
       ...(enabling.length > 0 && { enabling }),
       ...(deployment.kept.length > 0 && { keptParameters: deployment.kept }),
+      ...(Object.keys(deployment.variables ?? {})[0] && {
+        parameterVariables: deployment.variables ?? {},
+      }),
     },
   };
 }

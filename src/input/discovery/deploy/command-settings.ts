@@ -147,6 +147,14 @@ function toSettings(
       }),
       outputs,
       computed,
+      variables: Object.fromEntries(
+        computed.flatMap((key) => {
+          const names = step.values
+            .get(key)
+            ?.origins.flatMap((one) => ('name' in one ? one.name : []));
+          return names?.[0] ? [[key, names.join(' ')]] : [];
+        }),
+      ),
       hasUnreadValues:
         step.hasUnreadValues ||
         named.isIncomplete ||

@@ -32,11 +32,23 @@ const LINTER =
 const NO_DEPLOYMENT =
   /TemplateURL|^\W*Location"?:|\bs3 +(cp|sync)\b|cloudformation +package\b|^\W*(paths(-ignore)?|changes|filters|files(_ignore)?)"?:|\b(changeset|hashFiles|git +diff)\b|^\W*(echo|printf|cat|rm|sed)\s/;
 const DEPLOYS = /\b(cloudformation|sam|rain)\W+(deploy|(create|update)-stack|create-change-set)\b/;
+const LISTING = /(^|\.)(find|ls|listdir|scandir|walk|readdir(Sync)?|ReadDir|Get-ChildItem)$/;
 const SHARED_WORKFLOW = /\buses:\s*["']?[\w.-]+\/[\w.-]+\/\.github\/workflows\//;
 
 /** Returns a file that names a template, or that deploys by a pattern which matches it. */
 export function findPossibleDeployer(files: ProjectFiles, template: string): string | undefined {
-  return searchFiles(files).find((file) => findMention(file, template) >= 0)?.path;
+  return searchFiles(files).find(
+    (file) => findMention(file, template) >= 0 || listsDirectory(file, template),
+  )?.path;
+}
+
+function listsDirectory({ words, deploys }: SearchedFile, template: string): boolean {
+  const directory = posix.dirname(template);
+  const isOwn = (word = ''): boolean => directory !== '.' && posix.join(word, '.') === directory;
+  return (
+    deploys &&
+    words.some((word, at) => LISTING.test(word) && words.slice(at + 1, at + 3).some(isOwn))
+  );
 }
 
 /**

@@ -2,21 +2,20 @@
 
 import { getOwnMember, toObject } from '../../../base/common/index.ts';
 import type { Template } from '../../template/index.ts';
-import { parseTemplate } from '../../template/index.ts';
 import { flattenPath } from '../linked-path.ts';
-import type { StackModel } from '../model.ts';
 import { findNameUses } from '../transforms/parameter-uses.ts';
 
 /** The name that a parameter had, by its new name. */
 export type FormerNames = { readonly [name: string]: string };
 
 /** An added parameter is a removed one of the same type if it is used in most of the same places. */
-export function findFormerNames({ parameters, body }: StackModel, template: Template): FormerNames {
-  const declared = toObject(template.body['Parameters']);
+export function findFormerNames(earlier: Template, template: Template): FormerNames {
+  const [parameters = {}, declared = {}] = [earlier, template].map(({ body }) =>
+    toObject(body['Parameters']),
+  );
   const removed = Object.keys(parameters).filter((name) => !Object.hasOwn(declared, name));
   const added = Object.keys(declared).filter((name) => !Object.hasOwn(parameters, name));
-  if (body === undefined || removed.length === 0 || added.length === 0) return {};
-  const earlier = parseTemplate(body.original, template.file);
+  if (removed.length === 0) return {};
   const pairs = added.flatMap((name) => {
     const places = listPlaces(template, name);
     const type = toObject(getOwnMember(declared, name))['Type'];
@@ -24,7 +23,9 @@ export function findFormerNames({ parameters, body }: StackModel, template: Temp
       const before = listPlaces(earlier, former);
       const shared = places.filter((place) => before.includes(place)).length;
       const score = (2 * shared) / (places.length + before.length);
-      return score >= 0.5 && parameters[former]?.type === type ? { name, former, score } : [];
+      return score >= 0.5 && toObject(parameters[former])['Type'] === type
+        ? { name, former, score }
+        : [];
     });
   });
   const names = new Map<string, string>();

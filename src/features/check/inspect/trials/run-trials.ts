@@ -166,28 +166,30 @@ function toRuns(outcomes: readonly Outcome[]): Runs {
   };
 }
 
-function isReportable(finding: FindingResult): boolean {
-  return isNewFault(finding) && !isUpdateCost(finding);
-}
-
 function listNewSubjects({
   diagnosis,
   suppressed = [],
   stacks,
 }: ResultDocument): readonly string[] {
   return [
-    ...diagnosis.filter(isReportable),
+    ...diagnosis.filter(isNewFault),
     ...suppressed.filter(({ introduced }) => introduced),
   ].map((one) => identifySubject(one, stacks));
 }
 
 /** Without a deployed base, a stack's faults cannot be told from those that it had. */
-function listFaults(run: Run, { conditions, isRelevant }: Trial): readonly FindingResult[] {
+function listFaults(
+  run: Run,
+  { conditions, isRelevant, reportsCosts }: Trial,
+): readonly FindingResult[] {
   const undeployed = run.diagnosis
     .filter(({ code }) => code === 'BASE-FAILED' && !run.base?.deployed)
     .map((one) => findRoot(one, run));
   return run.diagnosis
-    .filter((one) => isReportable(one) && (isRelevant?.(one) ?? true))
+    .filter(
+      (one) =>
+        isNewFault(one) && (reportsCosts || !isUpdateCost(one)) && (isRelevant?.(one) ?? true),
+    )
     .filter(
       (one) => conditions.has(findRoot(one, run)) && !undeployed.includes(findRoot(one, run)),
     );
