@@ -1,8 +1,8 @@
 // Warns if the CDK copies the state directory, with the key of the local CA, into an image asset.
 
-import { existsSync } from 'node:fs';
-import { join, resolve, sep } from 'node:path';
+import { sep } from 'node:path';
 import type { Finding } from '../../base/findings/index.ts';
+import { existsSync, join, resolve } from '../../base/host/index.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import { toDisplayPath } from '../targets/display-path.ts';
 import type { StackTarget } from '../targets/targets.ts';

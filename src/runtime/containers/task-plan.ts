@@ -117,7 +117,8 @@ export function isOfVersion(task: ContainerTask, version: TaskVersion): boolean 
   );
 }
 
-const PASSED = /\s(?:status[=:] ?)?[23]\d\d\b/;
+/** Follows the path. */
+const PASSED = /^(?: HTTP\/[\d.]+)?[\s"|-]+(?:status[=:] ?)?[23]\d\d\b/;
 const LOOPBACK_CLIENT = /(^|[\s:"[])(127\.0\.0\.1|::1)[\s:"\]]/;
 
 /**
@@ -130,8 +131,7 @@ export function isPassedCheck(
 ): boolean {
   const [, path, rest = ''] =
     /\b(?:GET|HEAD)\b[\s"|]+(\/[^\s"]*)(.*)/.exec(text.slice(0, 1_000)) ?? [];
-  if (path === undefined || !PASSED.test(rest.slice(0, 20)) || /error|fail/i.test(rest))
-    return false;
+  if (path === undefined || !PASSED.test(rest) || /error|fail/i.test(rest)) return false;
   if (rest.includes('ELB-HealthChecker')) return true;
   const ownPaths = spec.containers
     .flatMap(({ healthCheck }) => healthCheck?.command ?? [])

@@ -285,9 +285,11 @@ function suggestHealthyPaths(
 }
 
 function diagnoseContainerCheck(service: FailedServiceSnapshot): readonly ServiceFailureCause[] {
-  const container = service.view.tasks
+  const unhealthy = service.view.tasks
     .flatMap(({ containers }) => containers)
-    .find(({ healthStatus }) => healthStatus === 'UNHEALTHY');
+    .filter(({ healthStatus }) => healthStatus === 'UNHEALTHY');
+  // The ports are read as a task stops, so the newest task can still lack them.
+  const container = unhealthy.find(({ openPorts }) => openPorts) ?? unhealthy[0];
   const containerDef = container && findContainerDefinition(service, container.name);
   if (container === undefined || containerDef === undefined) {
     const subject = container === undefined ? 'A container' : `Container ${container.name}`;

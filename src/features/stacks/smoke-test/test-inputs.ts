@@ -86,14 +86,22 @@ function listTestUrls(deployed: readonly DeployedStack[]): readonly TestUrl[] {
         return { url, logicalId, variable, ...findUrlTargets(world, url) };
       }),
   );
-  return all.toSorted((a, b) => Number(b.leadsToService) - Number(a.leadsToService));
+  // A test must not pass by bypassing a load balancer that leads nowhere.
+  const rank = (one: TestUrl): number =>
+    Number(one.leadsToService && (!one.isOnlyLocal || one === all[0]));
+  return all.toSorted((a, b) => rank(b) - rank(a));
 }
 
 /** Says what the URL of a failed test leads to, if that is in doubt. */
 export function describeTestUrl(deployed: readonly DeployedStack[]): readonly string[] {
   const [own, ...rest] = listTestUrls(deployed);
   if (own === undefined) return [];
-  const others = rest.filter((one) => one.leadsToService && one.logicalId !== own.logicalId);
+  const others = rest.filter(
+    (one) =>
+      one.leadsToService &&
+      (own.leadsToService || !one.isOnlyLocal) &&
+      one.logicalId !== own.logicalId,
+  );
   const entry = others.find(({ isCalled }) => !isCalled) ?? others[0];
   const reason = own.isCalled && !entry?.isCalled ? ', which no other service calls' : '';
   return [

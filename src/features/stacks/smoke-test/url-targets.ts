@@ -6,11 +6,15 @@ import { findStackResource, getAccount, type World } from '../../../runtime/worl
 
 export interface UrlTargets {
   readonly leadsToService: boolean;
+  /** Set for the URL of an ECS service without a load balancer, which does not exist on AWS. */
+  readonly isOnlyLocal?: true;
   /** The logical IDs of the target groups that it forwards to, and that no service has. */
   readonly emptyGroups: readonly string[];
   /** Whether the settings of a service that is not behind it name its load balancer. */
   readonly isCalled: boolean;
 }
+
+const DIRECT: UrlTargets = { leadsToService: true, emptyGroups: [], isCalled: false };
 
 /** A URL that is no listener of a load balancer stands for a service or a site, so it leads there. */
 export function findUrlTargets(world: World, url: string): UrlTargets {
@@ -24,6 +28,7 @@ export function findUrlTargets(world: World, url: string): UrlTargets {
     const routing = listLoadBalancerRouting(other, (model) => model).find(
       ({ id }) => id === local?.resources[0],
     );
+    if (local?.noun === 'ECS service') return { ...DIRECT, isOnlyLocal: true };
     if (local === undefined || local.noun || routing === undefined) continue;
     const own = findListener(local);
     const groups = own ? listGroups(routing, own.port) : Object.keys(routing.groups);
@@ -48,7 +53,7 @@ export function findUrlTargets(world: World, url: string): UrlTargets {
       isCalled: local.hostnames.some((name) => text.includes(name)),
     };
   }
-  return { leadsToService: true, emptyGroups: [], isCalled: false };
+  return DIRECT;
 }
 
 /** Follows a redirect to another listener of the load balancer. */

@@ -151,7 +151,9 @@ function toSettings(
         computed.flatMap((key) => {
           const names = step.values
             .get(key)
-            ?.origins.flatMap((one) => ('name' in one ? one.name : []));
+            ?.origins.flatMap((one) =>
+              one.kind === 'variable' ? one.name : one.kind === 'expression' ? one.expression : [],
+            );
           return names?.[0] ? [[key, names.join(' ')]] : [];
         }),
       ),

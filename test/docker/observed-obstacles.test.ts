@@ -1,0 +1,144 @@
+// A failed first run names what it has observed, and the test gets a URL that leads to a service.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, type TestContext, test } from 'node:test';
+import {
+  buildTemplate,
+  createDockerCli,
+  image,
+  KEEP_RUNNING,
+  OFFLINE_REGISTRY,
+} from './docker-cli.ts';
+import { ELB, FORWARD } from './public-stack.ts';
+
+const SERVE = (port = 8080) =>
+  `mkdir /www; echo shop > /www/index.html; httpd -p ${port} -h /www; ${KEEP_RUNNING}`;
+const PORT = 'PortMappings: [{ ContainerPort: 8080 }]';
+const ATTACHED =
+  'LoadBalancers: [{ ContainerName: app, ContainerPort: 8080, TargetGroupArn: !Ref Group }]';
+const toListener = (name: string, port: number, actions: string) => `
+  ${name}: { Type: ${ELB}::Listener, Properties: { LoadBalancerArn: !Ref Balancer, Protocol: HTTP, Port: ${port}, DefaultActions: ${actions} } }`;
+const BALANCER = `
+  Balancer: { Type: ${ELB}::LoadBalancer, Properties: { Name: shop-alb, Subnets: [subnet-0aa1, subnet-0aa2] } }
+  Group: { Type: ${ELB}::TargetGroup, Properties: { Protocol: HTTP, Port: 8080, TargetType: ip, VpcId: vpc-0aa1 } }`;
+const waitForListener = (template: string) =>
+  template.replace('    Type: AWS::ECS::Service', '$&\n    DependsOn: Listener');
+
+function openProject(t: TestContext, template: string) {
+  const cli = createDockerCli(t);
+  cli.write('web.yml', template);
+  const deploy = async (...options: string[]) => {
+    const { code, result } = await cli.json(
+      ['deploy web.yml --runtime docker --invent', ...options].join(' '),
+    );
+    return { code, result, found: JSON.stringify(result.diagnosis) };
+  };
+  const writeTest = (line: string): string => {
+    cli.write('test.sh', line);
+    return '--test sh<test.sh';
+  };
+  return { cli, deploy, writeTest };
+}
+
+describe('the first run', { concurrency: 3 }, () => {
+  test('proposes the only Dockerfile for a container with the name of its image', async (t) => {
+    const { cli, deploy } = openProject(t, buildTemplate(`${OFFLINE_REGISTRY}/app:latest`));
+    cli.write('Dockerfile', `FROM ${await image(t, KEEP_RUNNING)}`);
+    const { result } = await deploy();
+    assert.deepEqual(result.setup.options, ['--dockerfile', 'app=Dockerfile']);
+    assert.equal((await deploy(...result.setup.options)).code, 0);
+  });
+
+  test('excuses a crash with an allowed value only if the error points to it', async (t) => {
+    const codes = [];
+    for (const error of ['invalid queue name', 'unknown APP_TIER']) {
+      const name = await image(t, `echo "Error: ${error}"; exit 1`);
+      const template = buildTemplate(name, {
+        container: 'Environment: [{ Name: APP_TIER, Value: !Ref Tier }]',
+      });
+      codes.push(
+        (
+          await openProject(
+            t,
+            `Parameters: { Tier: { Type: String, AllowedValues: [live, trial] } }${template}`,
+          ).deploy()
+        ).code,
+      );
+    }
+    assert.deepEqual(codes, [3, 5]);
+  });
+
+  test('points at a variable whose name and value are in the error, and keeps a preStart that fails on it', async (t) => {
+    const line = `echo "ValueError: ORIGINS must be a URL, not '$ORIGINS'"; exit 1`;
+    const container = "Environment: [{ Name: OTHER, Value: a }, { Name: ORIGINS, Value: '*' }]";
+    const { cli, deploy } = openProject(t, buildTemplate(await image(t, line), { container }));
+    const { where } = (await deploy()).result.diagnosis.find(
+      ({ code }) => code === 'CONTAINER-EXITED',
+    );
+    assert.match(where.path, /Environment\/1\/Value$/);
+    cli.write(
+      'overcast-cfn.yml',
+      JSON.stringify({ containers: { app: { preStart: { command: ['sh', '-c', line] } } } }),
+    );
+    assert.doesNotMatch(JSON.stringify((await deploy()).result), /Remove that entry/);
+  });
+
+  test('names the port on which the program listens', async (t) => {
+    const container =
+      'HealthCheck: { Command: [CMD-SHELL, "wget -qO- http://127.0.0.1:8080/"], Interval: 5, Retries: 1 }';
+    const { found } = await openProject(
+      t,
+      buildTemplate(await image(t, SERVE(7080)), { container }),
+    ).deploy();
+    assert.match(found, /listens on port 7080, but the check requests port 8080/, found);
+  });
+
+  test('gives the test the listener that forwards, and prints its output once', async (t) => {
+    const redirect =
+      "[{ Type: redirect, RedirectConfig: { Protocol: HTTPS, Port: '443', StatusCode: HTTP_301 } }]";
+    const resources =
+      BALANCER + toListener('Plain', 80, redirect) + toListener('Listener', 8080, FORWARD);
+    const template = buildTemplate(await image(t, SERVE()), {
+      container: PORT,
+      more: ATTACHED,
+      resources,
+    });
+    const { cli, writeTest } = openProject(t, waitForListener(template));
+    const option = writeTest('curl -s "$OVERCAST_CFN_URL" | tee answer; exit 1');
+    const { stdout, stderr } = await cli.run(`deploy web.yml --runtime docker ${option}`);
+    assert.equal(readFileSync(join(cli.folder, 'answer'), 'utf8'), 'shop\n');
+    assert.equal(`${stdout}${stderr}`.split('test | shop').length, 2);
+  });
+
+  test('names a target group without a service, and does not let the test bypass it', async (t) => {
+    const template = buildTemplate('own', {
+      container: PORT,
+      resources: BALANCER + toListener('Listener', 80, FORWARD),
+    });
+    const { cli, deploy, writeTest } = openProject(t, template);
+    cli.write('Dockerfile', `FROM ${await image(t, SERVE())}`);
+    const { code, found } = await deploy(
+      '--dockerfile app=Dockerfile',
+      writeTest('curl -fsS "$OVERCAST_CFN_URL"'),
+    );
+    assert.equal(code, 7);
+    assert.match(found, /No service has the target group Group/);
+  });
+
+  test('maps the name that the load balancer had on AWS, which then resolves in tasks', async (t) => {
+    const host = 'shop-alb-904715878.eu-west-1.elb.amazonaws.com';
+    const template = buildTemplate(await image(t, SERVE()), {
+      container: `${PORT}, Environment: [{ Name: API, Value: 'http://${host}/' }]`,
+      more: ATTACHED,
+      resources: BALANCER + toListener('Listener', 80, FORWARD),
+    });
+    const { cli, deploy, writeTest } = openProject(t, waitForListener(template));
+    const { block } = (await deploy(writeTest('exit 1'))).result.setup;
+    assert.ok(block.includes(`publicUrls: ["http://${host}"]`), block);
+    cli.write('overcast-cfn.yml', block);
+    assert.equal((await deploy()).code, 0);
+    assert.equal((await cli.run(`exec web -- wget -qO- http://${host}/`)).stdout, 'shop\n');
+  });
+});
