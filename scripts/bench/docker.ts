@@ -4,7 +4,7 @@ import { COMPOSE_PORT, createServer, createShop, type DockerProject } from './do
 import { type Cases, measureCommand, measureInTurns, type Sample, toCli } from './harness.ts';
 import { write } from './projects.ts';
 
-const COMPOSE = ['docker-compose', '--project-name', 'bench'];
+export const COMPOSE = ['docker-compose', '--project-name', 'bench'];
 const CLIENT = fileURLToPath(new URL('until-shown.js', import.meta.url));
 
 export async function measureStarts(runs = 3): Promise<void> {
@@ -63,7 +63,7 @@ function createDailyCases(toCommand: typeof toCli): Cases {
   };
 }
 
-async function buildImages(): Promise<boolean> {
+export async function buildImages(): Promise<boolean> {
   const hasDocker = process.env['OVERCAST_TEST_BUSYBOX'] !== undefined;
   if (hasDocker) await (await import('../../test/docker/shop-images.ts')).buildShopImages();
   else console.log('\nNot measured: Docker. See docs/contributing/benchmarks.md');
@@ -75,7 +75,7 @@ function toDeploy({ target }: DockerProject): string[] {
 }
 
 /** The daemon does most of the work, so only the elapsed time is comparable. */
-function measureUntil(cwd: string, url: string, text: string, command: string[]): Sample {
+export function measureUntil(cwd: string, url: string, text: string, command: string[]): Sample {
   const { stdout } = measureCommand([process.execPath, CLIENT, url, text, ...command], { cwd });
   return { wallMs: Number(stdout) };
 }

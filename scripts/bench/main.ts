@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util';
 import { measureCommands, measureHistory, measureSizes } from './commands.ts';
 import { measureDailyWork, measureShop, measureStarts } from './docker.ts';
 import { emptyCodeCache } from './harness.ts';
+import { measureWatch } from './watch.ts';
 
 const PARTS: Record<string, (runs?: number, other?: string) => void | Promise<void>> = {
   commands: measureCommands,
@@ -15,6 +16,7 @@ const PARTS: Record<string, (runs?: number, other?: string) => void | Promise<vo
   docker: measureStarts,
   shop: measureShop,
   daily: measureDailyWork,
+  watch: measureWatch,
 };
 
 function readOptions(): { names: string[]; runs: number | undefined; other: string | undefined } {

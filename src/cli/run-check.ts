@@ -6,7 +6,7 @@ import { sanitizeText } from '../output/render/index.ts';
 import type { App, CliContext } from './app.ts';
 import type { CheckFlags } from './flags.ts';
 import { createNotePrinter, isText } from './print-result.ts';
-import { runAndApply, runStacks, runWatchedStacks } from './run-stacks.ts';
+import { runAndApply, runStacks } from './run-stacks.ts';
 import { toTypedOptions } from './typed-options.ts';
 
 export async function runCheck(
@@ -58,7 +58,17 @@ export async function runCheck(
     resolve(directory) === resolve('.') && existsSync('cdk.json')
       ? { target: 'cdk.out', app: '' }
       : { target: directory, builds: { project: directory } };
-  await runWatchedStacks(sources, { ...flags, stateDir: '.overcast-cfn' }, context, check);
+  const { runWatch } = await import('./watch/run-watch.ts');
+  await runWatch(
+    sources,
+    { ...flags, stateDir: '.overcast-cfn' },
+    context,
+    ({ wrap, isOutdated }) =>
+      runStacks(sources.target, flags, context, async (app, progress) => {
+        const outcome = await check(app, wrap(progress));
+        return outcome.interrupted && isOutdated() ? undefined : outcome;
+      }),
+  );
 }
 
 function validateActions(flags: CheckFlags): void {

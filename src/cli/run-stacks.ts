@@ -1,7 +1,7 @@
 import { omitUndefined, UserError } from '../base/common/index.ts';
 import { isSolvedBy } from '../base/findings/index.ts';
 import { deferCleanUps } from '../base/host/index.ts';
-import type { DeleteRequest, DeployRequest, Outcome, Progress } from '../features/index.ts';
+import type { DeleteRequest, Outcome, Progress } from '../features/index.ts';
 import { renderChanges, renderDeletion } from '../output/render/index.ts';
 import type { ChangesDocument, ResultDocument } from '../output/result/index.ts';
 import type { App, CliContext } from './app.ts';
@@ -83,14 +83,10 @@ export async function runDeploy(args: readonly string[], flags: DeployFlags, con
     });
   }
   if (!flags.watch) return runStacks(target, flags, context, deploy);
-  const watch = () => runWatchedStacks({ ...request, target }, flags, context, deploy);
-  if (!flags.inPlace) return watch();
-  const { showMergedLogs } = await import('./watch/merged-logs.ts');
-  const end = new AbortController();
-  await Promise.all([
-    watch().finally(() => end.abort()),
-    showMergedLogs(flags, context, end.signal),
-  ]);
+  const { watchDeployment } = await import('./watch/watch-deployment.ts');
+  await watchDeployment({ ...request, target }, flags, context, deploy, (operation) =>
+    runStacks(target, flags, context, operation),
+  );
 }
 
 const STUCK_STACK = /^Stack:(\S+) is in \w+_FAILED state/;
@@ -139,21 +135,6 @@ function omitApply(argv: readonly string[], option: string | true | undefined): 
   return argv.filter(
     (arg, index) =>
       !/^--apply(=|$)/.test(arg) && !(argv[index - 1] === '--apply' && arg === option),
-  );
-}
-
-export async function runWatchedStacks(
-  sources: Pick<DeployRequest, 'target' | 'app' | 'builds'>,
-  flags: DisplayFlags & Pick<DeployFlags, 'stateDir' | 'follow' | 'inPlace'>,
-  context: CliContext,
-  deploy: (app: App, progress: Progress) => Promise<Outcome>,
-): Promise<void> {
-  const { runWatch } = await import('./watch/run-watch.ts');
-  await runWatch(sources, flags, context, ({ wrap, isOutdated }) =>
-    runStacks(sources.target, flags, context, async (app, progress) => {
-      const outcome = await deploy(app, wrap(progress));
-      return outcome.interrupted && isOutdated() ? undefined : outcome;
-    }),
   );
 }
 

@@ -2,11 +2,13 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../base/common/index.ts';
+import type { LogLine } from '../../features/index.ts';
 import { renderLogLine } from '../../output/render/index.ts';
 import type { CliContext } from '../app.ts';
 import type { CommonFlags } from '../flags.ts';
 import { toCommonOptions } from '../requests.ts';
 import { detectColorLevel } from '../terminal.ts';
+import { createRepeatFilter } from './repeated-output.ts';
 
 const POLL_MS = 500;
 const EARLIER_LINES = 20;
@@ -16,6 +18,7 @@ export async function showMergedLogs(
   flags: CommonFlags,
   { loadApp, terminal }: CliContext,
   signal: AbortSignal,
+  getEdit: () => number,
 ): Promise<void> {
   const app = await loadApp();
   const options = toCommonOptions(flags);
@@ -27,6 +30,19 @@ export async function showMergedLogs(
   // The deployment reports unreadable state and a daemon that does not respond.
   const keepDefect = (error: unknown): void => {
     if (!(error instanceof UserError)) errors.push(error);
+  };
+  const filter = createRepeatFilter(getEdit);
+  const onLine = (line: LogLine): void => {
+    const text = flags.verbose ? line.text : filter(line);
+    if (text !== undefined) terminal.stderr.write(renderLogLine({ ...line, text }, color));
+  };
+  let hasOmitted = false;
+  const onPassedCheck = (): void => {
+    if (!hasOmitted)
+      terminal.stderr.write(
+        'note: health checks that pass are left out of the logs (--verbose shows them)\n',
+      );
+    hasOmitted = true;
   };
   const followNewStacks = async (): Promise<void> => {
     for (const stack of app.listStacks(options).items) {
@@ -40,7 +56,8 @@ export async function showMergedLogs(
           target,
           signal,
           tail: EARLIER_LINES,
-          onLine: (line) => void terminal.stderr.write(renderLogLine({ ...line }, color)),
+          onLine,
+          ...(!flags.verbose && { onPassedCheck }),
         })
         .catch(keepDefect)
         .finally(() => followed.delete(target));

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { observeInputs, UserError } from '../../base/common/index.ts';
 import { relative } from '../../base/host/index.ts';
 import type { DeployRequest } from '../../features/index.ts';
@@ -24,6 +24,8 @@ export interface WatchedRun {
   wrap(progress: DisplayedProgress): DisplayedProgress;
   /** Whether the inputs have changed since the run started. */
   isOutdated(): boolean;
+  /** The files whose change started the run, if each is in the context of a build, and in no asset. */
+  listImageEdits(): readonly string[] | undefined;
 }
 
 /** Implements `--watch`: calls `run` now and after every change, until Ctrl-C. */
@@ -32,6 +34,7 @@ export async function runWatch(
   flags: Pick<DeployFlags, 'report' | 'stateDir' | 'follow' | 'inPlace' | 'outputsFile'>,
   { argv, terminal, setExitCode }: CliContext,
   run: (watched: WatchedRun) => Promise<void>,
+  nameNextRun: () => string = () => 'again',
 ): Promise<void> {
   const note = (text: string) => terminal.stderr.write(`${sanitizeText(text)}\n`);
   const request = resolveAppSources(given);
@@ -59,6 +62,12 @@ export async function runWatch(
     note,
   });
   const changed = new Set<string>();
+  const directories = {
+    builds: buildDirectories.map((one) => resolve(one)),
+    assets: [] as string[],
+  };
+  /** Those since the last run that was not canceled. */
+  let edits: readonly string[] = [];
   let isStopped = false;
   let hasInputs = false;
   /** Interrupts the current run, or ends the wait for a change. */
@@ -74,9 +83,15 @@ export async function runWatch(
       forget: detector.forget,
       // The settings in `cdk.json` decide about the directories in the project.
       async addAssetDirectory(directory) {
+        directories.assets.push(directory);
         if (!isWithin('.', directory)) await sources.add(directory);
       },
-      ...(flags.inPlace && { addBuildDirectory: sources.add }),
+      async addBuildDirectory(directory) {
+        if (argv[0] !== 'deploy') return;
+        if (!directories.builds.includes(resolve(directory)))
+          directories.builds.push(resolve(directory));
+        await sources.add(directory);
+      },
       add(file) {
         hasInputs = true;
         detector.add(file);
@@ -90,6 +105,12 @@ export async function runWatch(
   ];
   const watched: WatchedRun = {
     isOutdated: () => changed.size > 0,
+    listImageEdits() {
+      const isIn = (all: readonly string[], file: string) => all.some((one) => isWithin(one, file));
+      return edits.every((one) => isIn(directories.builds, one) && !isIn(directories.assets, one))
+        ? edits
+        : undefined;
+    },
     wrap: (progress) => ({
       ...progress,
       interruptible(interrupt, what) {
@@ -102,6 +123,7 @@ export async function runWatch(
   try {
     while (!isStopped) {
       await sources.refresh();
+      edits = [...edits, ...[...changed].map((file) => resolve(file))];
       changed.clear();
       try {
         await run(watched);
@@ -112,6 +134,7 @@ export async function runWatch(
       }
       if (isStopped) return setExitCode(flags.follow || flags.inPlace ? 0 : EXIT_INTERRUPTED);
       if (changed.size === 0) {
+        edits = [];
         await new Promise<void>((resolve) => {
           wake = resolve;
           stopWaiting = resolve;
@@ -124,7 +147,9 @@ export async function runWatch(
       // A deployment keeps the output of its containers on the screen.
       const isCheck = argv[0] === 'check';
       if (isCheck) clearScreen(terminal);
-      note(`\n${describeChanges([...changed])}; ${isCheck ? 'checking' : 'deploying'} again\n`);
+      note(
+        `\n${describeChanges([...changed])}; ${isCheck ? 'checking' : 'deploying'} ${nameNextRun()}\n`,
+      );
     }
     setExitCode(0);
   } finally {

@@ -55,6 +55,7 @@ export interface RunnerOptions extends WatchOptions {
   readonly hasManyStacks?: boolean;
   /** The account is discarded afterward, so Ctrl-C abandons an operation that takes real time. */
   readonly ephemeral?: boolean;
+  readonly watchSession?: { readonly isInPlace: boolean };
   /** The command removes the data that policies keep. */
   readonly volumes?: boolean;
   /** Forward container output. */
@@ -178,6 +179,7 @@ export function createRunner(
       worlds: tx.worlds,
       stateDir,
       ...(options.ephemeral && { isEphemeral: true }),
+      ...(options.watchSession?.isInPlace && { prefersNewTasks: true }),
       ...(options.volumes && { removesVolumes: true }),
       journal: store.journal,
       inbox,

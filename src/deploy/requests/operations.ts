@@ -73,7 +73,19 @@ interface RolloutOptions extends OperationOptions {
 }
 
 /** Options for `deploy`. */
+/** @internal What the runs of one `deploy --watch` share. */
+export interface WatchSession {
+  /** Whether a new version gets all requests once it serves. */
+  readonly isInPlace: boolean;
+  /** The changed files since the previous run, if each is a source of an image and of no asset. */
+  listImageEdits(): readonly string[] | undefined;
+  /** Receives a text for each service that identifies the version of its latest tasks. */
+  onVersions(versions: ReadonlyMap<string, string>): void;
+}
+
 export interface DeployRequest extends RolloutOptions, DiffRequest, AwsAccess, KubernetesOptions {
+  /** @internal */
+  readonly watchSession?: WatchSession;
   /** @internal Adds `sources` to the outcome. */
   readonly quotesSources?: true;
   /** The action to take if stack creation fails. @default 'ROLLBACK' */

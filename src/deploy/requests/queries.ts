@@ -41,6 +41,8 @@ export interface FollowRequest extends Omit<ContainerRequest, 'target'> {
   readonly signal: AbortSignal;
   /** Receives each line of output. */
   onLine(line: LogLine): void;
+  /** @internal If set, it is called in place of `onLine` for a health check that has passed. */
+  onPassedCheck?(): void;
 }
 
 /**

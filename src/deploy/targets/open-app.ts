@@ -11,6 +11,7 @@ import type { StackEntry } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { StackSource } from '../../runtime/world/index.ts';
 import type { DeployRequest } from '../requests/index.ts';
+import type { CdkSynthesis } from './cdk/synthesize.ts';
 import { addGivenImages, markUnusedImages } from './given-images.ts';
 import { addImageProfiles, describeUnusedDockerfiles } from './image-profiles.ts';
 import { addLookedUpParameters } from './looked-up-parameters.ts';
@@ -69,10 +70,15 @@ export interface LocalProject {
   openStacks(): Promise<readonly StackTarget[]>;
 }
 
-type AppOptions = TargetOptions & {
+export type AppOptions = TargetOptions & {
   readonly runFunctions?: boolean;
   readonly ignoresUndeclared?: true;
   readonly project?: ProjectInputs;
+  /** Can return an earlier synthesis instead of calling `synthesize`. */
+  readonly reuseSynthesis?: (
+    directory: string,
+    synthesize: () => Promise<CdkSynthesis>,
+  ) => Promise<CdkSynthesis>;
 };
 
 /** Like `openTargets`, but first runs the CDK app if there is one, and adds image profiles. */
@@ -135,7 +141,8 @@ async function synthesizeApp(
   const { runCdkApp } = await import('./cdk-app.ts'); // Most commands start no process.
   const { app, target, account = scenario?.account, region = scenario?.region } = options;
   const paths = app === undefined ? { directory: target } : { directory: '.', outdir: target };
-  const synthesis = await runCdkApp({ ...options, ...paths, account, region, isRequested: true });
+  const run = () => runCdkApp({ ...options, ...paths, account, region, isRequested: true });
+  const synthesis = await (options.reuseSynthesis?.(paths.directory, run) ?? run());
   const { directory, environment, source, reason, assumptions } = synthesis;
   const isChosen = source === 'cache' || source === 'variables';
   const chosen = isChosen && { account: environment.accountId, region: environment.region };

@@ -16,7 +16,7 @@ import {
 } from '../../deploy/requests/index.ts';
 import { runsStage } from '../../deploy/requests/purpose.ts';
 import { findUnknownScenarioNames } from '../../deploy/seeding/unknown-names.ts';
-import { openApp } from '../../deploy/targets/open-app.ts';
+import { type AppOptions, openApp } from '../../deploy/targets/open-app.ts';
 import { collectSensitiveValues } from '../../deploy/targets/secret-values.ts';
 import { readScenario, resolveStackName, type StackTarget } from '../../deploy/targets/targets.ts';
 import { locateStack, locateTargets } from '../../deploy/workspace/locate-stack.ts';
@@ -42,7 +42,7 @@ export async function runDeploy(
   workspace: Workspace,
   input: WorkspaceRequest<DeployRequest>,
 ): Promise<Outcome> {
-  const request: ResolvedDeploy = { ...DEFAULTS.deploy, ...input };
+  const request: ResolvedDeploy = { ...DEFAULTS.deploy, ...input, ...keepAssembly(input) };
   validateOptions(request);
   validateKubernetesOptions(request);
   validateBuildDirectories(request);
@@ -72,6 +72,18 @@ async function enterAccount(workspace: Workspace, request: ResolvedDeploy): Prom
   if (request.base === undefined && !request.ephemeral) return deployOnce(workspace, request);
   const { deployEphemeral } = await import('./deploy-ephemeral.ts');
   return deployEphemeral(workspace, request, deployOnce);
+}
+
+/** Lets the runs of a watch share a synthesis. A base has an app of its own. */
+function keepAssembly({
+  watchSession,
+  base,
+}: Pick<DeployRequest, 'watchSession' | 'base'>): Pick<AppOptions, 'reuseSynthesis'> {
+  if (watchSession === undefined || base !== undefined) return {};
+  return {
+    reuseSynthesis: async (directory, synthesize) =>
+      (await import('./kept-assembly.ts')).synthesizeIfChanged(watchSession, directory, synthesize),
+  };
 }
 
 export async function deployOnce(

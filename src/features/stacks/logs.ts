@@ -8,6 +8,7 @@ import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { maskNoEcho } from '../../input/language/index.ts';
 import type { ContainerReference } from '../../runtime/backends/backend.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
+import { isPassedCheck } from '../../runtime/containers/task-plan.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { resolveName } from './names/resolve-name.ts';
 import type { ListedTask, Selection } from './names/subject.ts';
@@ -132,7 +133,7 @@ function listTaskSources(world: World, task: ListedTask, service?: string): read
 
 /** Polls the state, so that the tasks of a concurrent deployment are followed too. */
 export async function runFollowLogs(workspace: Workspace, request: FollowRequest): Promise<void> {
-  const { target, container, signal, onLine } = request;
+  const { target, container, signal, onLine, onPassedCheck } = request;
   validateTail(request.tail);
   const initial = await openSelection(workspace, request, target);
   const engines = createEngines(workspace, request);
@@ -143,13 +144,22 @@ export async function runFollowLogs(workspace: Workspace, request: FollowRequest
     throw createSimulatedError('logs --follow', name);
   validateContainer(subjects, name, container);
   const seen = new Set<string>();
+  /** A task records the paths of its checks after it has started. */
+  const tasks = new Map<string, Parameters<typeof isPassedCheck>[1]>();
   let selection: Selection | undefined = initial;
   let { tail } = request; // Applies to the output so far.
   while (selection !== undefined && !signal.aborted) {
     const sources = listSources(selection, container).filter(({ world }) => isRealTime(world));
     for (const source of sources.toSorted((a, b) => a.savedAtMs - b.savedAtMs)) {
       const { world, of, isRunning, saved } = source;
-      const print = (text: string) => onLine(toLine(source, text));
+      const id = 'task' in of ? of.task : undefined;
+      const task = id && Object.values(world.docker).find((one) => one.tasks[id])?.tasks[id];
+      if (task) tasks.set(JSON.stringify(of), task);
+      const print = (text: string): void => {
+        const latest = tasks.get(JSON.stringify(of));
+        if (onPassedCheck && latest && isPassedCheck(text, latest)) onPassedCheck();
+        else onLine(toLine(source, text));
+      };
       const access = await engines.open(world);
       const key = JSON.stringify(of);
       const isStreamed = isRunning && (await access?.follow(of, print, signal, tail));

@@ -2,6 +2,8 @@
 
 import { computeDigest, type Note } from '../../base/common/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
+import { listLatestTasks } from '../../deploy/containers/latest-deployment.ts';
+import { listStackServices } from '../../deploy/outcomes/stack-services.ts';
 import { isOwnDeployment } from '../../deploy/pipeline/policy/first-creation.ts';
 import type { ResolvedDeploy } from '../../deploy/requests/defaults.ts';
 import type { Outcome } from '../../deploy/requests/outcomes.ts';
@@ -11,6 +13,8 @@ import type { Transaction } from '../../deploy/workspace/transaction.ts';
 import type { FindingResult } from '../../output/result/index.ts';
 import { findOwningStack, type ResultDocument } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
+import { planTask } from '../../runtime/containers/task-plan.ts';
+import type { World } from '../../runtime/world/index.ts';
 
 const TEXTS_MAX = 1_000;
 /** Too short to confirm a guess at a secret in the text. */
@@ -46,6 +50,7 @@ export function trackRepeats(
     if (!isOwnDeployment(request) || !request.execute) return outcome;
     const { result } = outcome;
     const world = tx.worlds.find(({ kind }) => kind === result.runtime.kind);
+    if (world && isRealTime(world)) request.watchSession?.onVersions(listVersions(world, targets));
     // A rejected deployment saves nothing.
     if (
       !world ||
@@ -71,6 +76,25 @@ export function trackRepeats(
     return { ...outcome, result: { ...result, diagnosis, newAssumptions } };
   };
   return { note, mark };
+}
+
+function listVersions(world: World, targets: readonly StackTarget[]): ReadonlyMap<string, string> {
+  const services = targets
+    .flatMap(({ place, stackName }) => findStack(world.engine, place, stackName) ?? [])
+    .flatMap((stack) => listStackServices(world, stack));
+  return new Map(
+    services.flatMap((service) => {
+      const [task] = listLatestTasks(world, service).filter(({ phase }) => phase === 'up');
+      return task
+        ? [
+            [
+              service.logicalId,
+              JSON.stringify([task.spec.taskDefinition, planTask(task).images]),
+            ] as const,
+          ]
+        : [];
+    }),
+  );
 }
 
 /** Such an error stays while the user works on the application. */

@@ -10,6 +10,8 @@ export interface BackingContext {
   readonly worlds: readonly World[];
   /** Everything is removed when the command ends, including retained data. */
   readonly isEphemeral?: boolean;
+  /** The new version of a service gets all requests once it serves, and not only its share. */
+  readonly prefersNewTasks?: boolean;
   /** The command removes or reports the data that policies keep. */
   readonly removesVolumes?: boolean;
   readonly home: StateIdentity;

@@ -3,6 +3,7 @@ import {
   omitUndefined,
   reportBuildDirectory,
 } from '../../../base/common/index.ts';
+import { getRunPrefix } from '../../../base/store/index.ts';
 import { EXEC_FORMAT } from '../../containers/index.ts';
 import {
   BUILD_REPOSITORY,
@@ -145,8 +146,9 @@ async function buildWithProgress(
   tag: BuildTag,
   { note, signal, stateDir }: BuildOptions,
 ): Promise<BuildResult> {
-  // An asset is a copy, whose sources belong to the app.
-  if (build.hash === undefined) await reportBuildDirectory(build.directory);
+  // An asset is a copy, whose sources belong to the app. So is the directory of a base.
+  if (build.hash === undefined && !build.directory.includes(getRunPrefix()))
+    await reportBuildDirectory(build.directory);
   const startMs = performance.now();
   const formatElapsed = (): string => `${((performance.now() - startMs) / 1000).toFixed(1)} s`;
   let step = 'preparing';

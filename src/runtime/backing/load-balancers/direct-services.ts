@@ -14,11 +14,11 @@ import {
 import type { BackingContext } from '../context.ts';
 import { listIntegrationTargets } from '../public-urls/apis.ts';
 import { routeAllRequests } from './apprunner.ts';
-import { findInterface, type ProxyPlan } from './plan.ts';
+import { findInterface, omitEarlierVersions, type ProxyPlan } from './plan.ts';
 
 /** @param balanced - The target groups that have a proxy */
 export function planServiceProxies(
-  { world, home, host }: BackingContext,
+  { world, home, host, prefersNewTasks = false }: BackingContext,
   balanced: readonly string[],
 ): readonly ProxyPlan[] {
   return (Object.keys(world.docker) as EnvironmentKey[]).flatMap((env) => {
@@ -92,7 +92,15 @@ export function planServiceProxies(
           stackId: stack.stackId,
           seed: `${home.folder} ${stack.stackName} ${logicalId}`,
           hostnames: [],
-          healthy,
+          // Without a health check, nothing shows that a new task listens.
+          healthy: omitEarlierVersions(
+            { world, prefersNewTasks },
+            env,
+            healthy,
+            (id) =>
+              ecs.tasks[id]?.phase === 'counting' ||
+              containers.some(({ healthCheck }) => healthCheck),
+          ),
         };
       },
     );

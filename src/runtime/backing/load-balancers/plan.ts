@@ -136,7 +136,32 @@ function listHealthyTargets(
       return at === undefined ? [] : { group, at, port: target.port };
     }),
   );
-  return { healthy, omitted: [...omitted] };
+  return { healthy: omitEarlierVersions(context, env, healthy), omitted: [...omitted] };
+}
+
+/** With `prefersNewTasks`, omits the old tasks of a service whose new version serves in the same group. */
+export function omitEarlierVersions(
+  { world, prefersNewTasks }: Pick<BackingContext, 'world' | 'prefersNewTasks'>,
+  env: EnvironmentKey,
+  targets: readonly PlannedTarget[],
+  serves: (task: TaskId) => boolean = () => true,
+): readonly PlannedTarget[] {
+  if (!prefersNewTasks) return targets;
+  const { tasks, services } = getAccount(world, env).ecs;
+  const getService = ({ at }: PlannedTarget) => tasks[at.task]?.service;
+  const isNew = (target: PlannedTarget): boolean => {
+    const service = getService(target);
+    return !service || tasks[target.at.task]?.deployment === services[service]?.deployments[0]?.id;
+  };
+  const isReplaced = (old: PlannedTarget): boolean =>
+    targets.some(
+      (one) =>
+        one.group === old.group &&
+        getService(one) === getService(old) &&
+        isNew(one) &&
+        serves(one.at.task),
+    );
+  return targets.filter((one) => isNew(one) || !isReplaced(one));
 }
 
 /** Returns undefined if the task has no address in the shared network. */
