@@ -126,3 +126,15 @@ function lint(cwd: string, pattern = '*.yml', ...others: string[]): Sample {
     exitCodes: [0, 2, 4, 6, 8, 10, 12, 14],
   });
 }
+
+/** Measures the answer to a message that all ten templates of a project can have caused. */
+export function measureExplain(runs = 5): void {
+  const cwd = createDirectory();
+  writeLinkedProject(cwd, 10);
+  write(cwd, 'paste.txt', 'ECS Deployment Circuit Breaker was triggered');
+  const [explained, checked] = ['explain, 10 templates', 'check'];
+  measureInTurns('A paste in a project', runs, {
+    [explained]: () => measureCommand(toCli('explain paste.txt'), { cwd }),
+    [checked]: () => measureCommand(toCli('check'), { cwd }),
+  })(explained, checked);
+}

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { availableParallelism, cpus } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { measureCommands, measureHistory, measureSizes } from './commands.ts';
+import { measureCommands, measureExplain, measureHistory, measureSizes } from './commands.ts';
 import { measureDailyWork, measureShop, measureStarts } from './docker.ts';
 import { emptyCodeCache } from './harness.ts';
 import { measureWatch } from './watch.ts';
@@ -13,6 +13,7 @@ const PARTS: Record<string, (runs?: number, other?: string) => void | Promise<vo
   commands: measureCommands,
   sizes: measureSizes,
   history: measureHistory,
+  explain: measureExplain,
   docker: measureStarts,
   shop: measureShop,
   daily: measureDailyWork,

@@ -153,6 +153,9 @@ function isAsset({ resource, path }: Problem): boolean {
 }
 
 function setImageCommand(problem: Problem): readonly CdkChange[] {
+  // Another command does not repair a script or a crash.
+  if (isAsset(problem) && !['IMAGE-ENDS', 'ESSENTIAL-ENDED'].includes(problem.finding.code))
+    return [];
   const command = ['<program>', '<argument>'];
   return isAsset(problem)
     ? changeDockerfile(problem, 'start a long-running process', `CMD ${JSON.stringify(command)}`)

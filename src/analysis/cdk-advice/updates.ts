@@ -65,7 +65,14 @@ export function restoreId({ tree, finding, resource }: Problem): readonly CdkCha
     ];
   }
   const summary = `If ${path} is ${old} renamed, restore its construct ID`;
-  return [new ChangeWriter(tree).toId(path, summary, getId(old))];
+  return [new ChangeWriter(tree).toId(path, summary, toWrittenId(tree, path, getId(old)))];
+}
+
+/** `addTargets`, `addTargetGroups` and `addAction` of a listener add a suffix to the ID that they get. */
+function toWrittenId(tree: ConstructTree, path: string, id: string): string {
+  const suffix = /.(Rule|Group)$/.exec(getId(path))?.[1];
+  const isAdded = /Listener(Base)?$/.test(tree.getClass(getParent(path)));
+  return isAdded && suffix && id.endsWith(suffix) ? id.slice(0, -suffix.length) || id : id;
 }
 
 /** The CDK names an export after the logical ID and attribute that another stack uses. */

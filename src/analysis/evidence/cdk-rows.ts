@@ -22,10 +22,14 @@ const LONG_STATUSES = [
 /** `2:10:05 pm`, `14.10.05`, `14 h 10 min 05 s` or `下午2:10:05`, in any digits. */
 const LOCALE_TIME = /^.{0,12}\p{Nd}(?:[:.]| h )\p{Nd}{2}.{0,16}$/u;
 const COUNT = /(?:^| )\d+(?:\/\d+)?$/;
-/** A construct path can contain spaces. The logical ID that follows it then ends with a hash. */
+/**
+ * A construct path can contain spaces and colons, as in `Db/from Api:5432`. The logical ID that follows
+ * it then ends with a hash. Below the progress bar, the path stands alone.
+ */
 const NAMES = [
   /^\S+ \((\w+)\)(?: |$)/,
-  /^[^"(:]+\/[^"(:]+ \((\w+[\dA-F]{8})\)(?: |$)/,
+  /^(?:[^"(:]|:(?! )){1,500} \((\w+[\dA-F]{8})\)(?: |$)/,
+  /^([^\s"|]+\/(?:from|to) [^\s"|]+:[^"|]{1,40})$/,
   /^(\S+)/,
 ] as const;
 

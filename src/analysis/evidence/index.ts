@@ -34,7 +34,7 @@ export {
 export { listEnvironmentSecrets, listEnvironmentValues } from './environment-values.ts';
 export { HANG_REASON } from './failure-causes.ts';
 export { addFailureDetails, parseFailure, readServiceEvents } from './failure-details.ts';
-export { isTrue, readObjects, readStringField, readTimestamp } from './fields.ts';
+export { isTrue, parseTimestamp, readObjects, readStringField, readTimestamp } from './fields.ts';
 export { assumeFinishedStack } from './finished-rollouts.ts';
 export { inferImageBehavior } from './image-behavior.ts';
 export { toCamelCase, toPascalCase } from './key-casing.ts';

@@ -13,6 +13,8 @@ interface ObservedValues {
   readonly cause: StatedCause;
   /** A line that a container printed. */
   readonly output: string;
+  /** One of the last lines of a pasted log. It is shown in any words. */
+  readonly 'last-line': string;
   /** An error in unknown words. It is quoted, and decides nothing. */
   readonly context: string;
   /** The error of an AWS API in unknown words. It shows a failure, and perhaps not its cause. */

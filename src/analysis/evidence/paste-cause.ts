@@ -126,6 +126,31 @@ export function quoteFinalError(output: readonly string[]): readonly string[] {
   return findFinalError(lines).map((line) => toQuote(line, /fatal|error/i));
 }
 
+/** The rows and fields of a console or a deployment tool, which can follow a message of AWS. */
+const NO_OUTPUT =
+  /^\W*$|\b[A-Z]+_(?:FAILED|COMPLETE|IN_PROGRESS)|^(?:Exit code|Stop(?:ped)? (?:reason|code|at)|Last status|Reason)\b|^(?:❌|✘|##\[)|Process completed with exit code/i;
+const SETTING = /^(?:export )?["']?[\w.-]+["']? ?[=:] ?\S+$/;
+const TOKEN = /(?=[\w+/=-]*\d)(?=[\w+/=-]*[A-Za-z])(?<![\w+/=-])[\w+/=-]{20,}/g;
+const LAST_LINES = 3;
+
+/** @param isAnyText - Nothing shows that the text is a log, so it can be a file with secrets */
+export function quoteLastLines(output: readonly string[], isAnyText: boolean): readonly string[] {
+  const recent = output
+    .filter((line) => !NO_OUTPUT.test(line) && !LOG_START.test(line.replace(/\/[\da-f]{32} /, '')))
+    .slice(-2 * LAST_LINES);
+  // A secret that a line break cuts is recognized only in the joined lines.
+  const joined = ['', ' '].map((gap) => maskOutput(recent.join(gap)));
+  return recent
+    .slice(-LAST_LINES)
+    .map((line) => (joined.every((text) => text.includes(maskOutput(line))) ? line : '****'))
+    .map((line) => toQuote(line, /^/))
+    .map((line) =>
+      isAnyText && SETTING.test(line)
+        ? line.replace(/([=:] ?).*/, '$1****')
+        : line.replace(TOKEN, (token) => (isAnyText && !token.startsWith('/') ? '****' : token)),
+    );
+}
+
 /** Quotes the last error of an AWS API, by the form in which the SDKs and the AWS CLI print it. */
 export function quoteFailedCall(lines: readonly RestoredLine[]): string | undefined {
   const line = omitSurvivedLines(lines.map(restoreLevel)).findLast((text) =>

@@ -34,3 +34,22 @@ function getWidth(starts: readonly number[], column: number): number {
 function fitsColumns(line: string, starts: readonly number[]): boolean {
   return line.trim() !== '' && starts.every((start) => line.charAt(start - 1).trim() === '');
 }
+
+/** The heading of a table of events, or a first row with a status. */
+const CSV_START =
+  /^\ufeff?\s*(?=.{0,200}(?:Time|Date|(?:Start|Creat)ed ?At|\d:\d\d))(?:"[^"\n]*"|[^",;\t\n]*)(?:([,;])(?:"[^"\n]*"|[^",;\t\n]*)){0,8}?([,;])"?(?:(?:Resource ?)?Status|Message|[A-Z]+_[A-Z_]+)"?(?:[,;]|\r?\n)/i;
+
+/** Gives a table that was saved as CSV the form in which the console's is copied. */
+export function convertCsv(text: string): string {
+  const separator = CSV_START.exec(text.slice(0, 2_000))?.[2];
+  if (separator === undefined) return text;
+  const cell = new RegExp(
+    `(?<=^|${separator})"((?:[^"]|"")*)"(?=${separator}|$)|${separator}`,
+    'gm',
+  );
+  return text
+    .replace(/^\ufeff/, '')
+    .replace(cell, (_, quoted?: string) =>
+      quoted === undefined ? '\t' : quoted.replaceAll('""', '"').replace(/\s+/g, ' '),
+    );
+}

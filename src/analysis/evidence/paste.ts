@@ -12,6 +12,7 @@ import {
   listOtherLines,
   quoteContext,
   quoteFailedCall,
+  quoteLastLines,
   selectOutput,
 } from './paste-cause.ts';
 import { shortenText } from './paste-filter.ts';
@@ -28,7 +29,7 @@ import { extractObjects } from './paste-json.ts';
 import { cutMessage, type FoundMessage, findMessages } from './paste-messages.ts';
 import { findNames, listTerms, type PastedNames } from './paste-names.ts';
 import { completeMessage } from './paste-parts.ts';
-import { unwrapTables } from './paste-tables.ts';
+import { convertCsv, unwrapTables } from './paste-tables.ts';
 import { parseTextRows } from './text-rows.ts';
 
 export interface Paste {
@@ -78,7 +79,7 @@ function isGeneral(item: JsonObject): boolean {
 }
 
 function readText(input: string, isAlone: boolean): Paste {
-  const { objects, rest: text } = extractObjects(input);
+  const { objects, rest: text } = extractObjects(convertCsv(input));
   const shortened = shortenText(text);
   const rest = unwrapTables(shortened);
   const printed = parseTextRows(rest.replaceAll('\ufeff', ''));
@@ -137,6 +138,7 @@ function readText(input: string, isAlone: boolean): Paste {
       ...observe('record', [documents]),
       ...observe('cause', [cause]),
       ...observe('output', [earlier, ...printedLines.slice(-LOG_LINES_KEPT)]),
+      ...observe('last-line', quoteLastLines(printedLines, isUnread && !error)),
       ...observe('context', [context ?? toolError?.quote]),
       // The responses say how the deployment ended.
       ...observe('failed-call', [isAlone ? quoteFailedCall(parts) : undefined]),

@@ -1,12 +1,20 @@
 // Lets `explain` choose one stack of a project, and check it. No program of the project runs.
 
 import { devNull } from 'node:os';
-import { toObject } from '../../base/common/index.ts';
-import { join, noteSecrets, readFileSync } from '../../base/host/index.ts';
+import { sep } from 'node:path';
+import { toObject, UserError } from '../../base/common/index.ts';
+import { join, noteSecrets, readFileSync, relative } from '../../base/host/index.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { readScenario, type StackTarget } from '../../deploy/targets/targets.ts';
 import { openWorkspace } from '../../deploy/workspace/workspace.ts';
+import {
+  isModified,
+  listAncestors,
+  readHistory,
+  resolveRevision,
+} from '../../input/discovery/index.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
+import { withTemporaryDirectory } from '../stacks/index.ts';
 import {
   discoverFiles,
   type LoadedProject,
@@ -25,8 +33,13 @@ export interface CheckableStack {
   readonly target: StackTarget;
   /** Set if the name of the stack selected another environment than the default one. */
   readonly environment: string | undefined;
-  /** @param deployed - The parameter values on AWS, which replace those of the project */
-  check(deployed: StackTarget['parameters']): Promise<ResultDocument>;
+  /**
+   * @param deployed - The parameter values on AWS, which replace those of the project
+   * @param base - The commit from which the stack is updated
+   */
+  check(deployed: StackTarget['parameters'], base?: string): Promise<ResultDocument>;
+  /** Lists the commits before the last changes of the template, the latest first. */
+  listBases(): readonly string[];
 }
 
 interface StackRequest extends CheckRequest {
@@ -71,7 +84,8 @@ export async function openProjectStacks(
         (target): CheckableStack => ({
           target,
           environment,
-          async check(deployed) {
+          listBases: () => (app || isolated ? [] : listBases(project.directory, target)),
+          async check(deployed, base) {
             const roots = project.stacks.filter(({ name }) => !app && name === target.stackName);
             const part = {
               ...keepStacks(project, roots),
@@ -84,9 +98,12 @@ export async function openProjectStacks(
               values.filter(([name]) => Object.hasOwn(declared, name)),
             );
             const options = { ...request, parameterOverrides };
-            return (
-              await checkProject(openWorkspace({}), { ...loaded, project: part }, options, devNull)
-            ).result;
+            const run = (given: CheckRequest, outdir: string) =>
+              checkProject(openWorkspace({}), { ...loaded, project: part }, given, outdir);
+            const { result } = await (base === undefined
+              ? run(options, devNull)
+              : withTemporaryDirectory((outdir) => run({ ...options, base }, outdir)));
+            return result;
           },
         }),
       ),
@@ -103,6 +120,21 @@ export async function openProjectStacks(
         : [],
   );
   return { stacks, problems };
+}
+
+/** An update usually fails with the change that was made last. */
+const BASES_TRIED = 3;
+
+function listBases(directory: string, { template }: StackTarget): readonly string[] {
+  try {
+    const head = resolveRevision(directory, 'HEAD');
+    const path = head.prefix + relative(directory, template.file).replaceAll(sep, '/');
+    const earlier = listAncestors(readHistory(head), (one) => one === path);
+    return [...(isModified(head, path) ? [head.commit] : []), ...earlier].slice(0, BASES_TRIED);
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return []; // The project has no history.
+  }
 }
 
 /** Prefers the environment that states the name to the only one whose own name is a word of it. */

@@ -12,6 +12,7 @@ import { runUntilAborted } from '../../deploy/documents/abortable.ts';
 import type { EvidenceRequest, Outcome } from '../../deploy/requests/index.ts';
 import { readEvidenceFiles } from '../../deploy/targets/evidence-files.ts';
 import { explainObservations } from './explain-responses.ts';
+import { isFaultOutput } from './files/symptoms.ts';
 import type { PastedText } from './paste-fragment.ts';
 
 export async function runExplainEvidence({
@@ -38,7 +39,9 @@ async function explainFiles(request: EvidenceRequest): Promise<Outcome> {
     ...(region && { region }),
     ...(template !== undefined && { template }),
   };
-  const predicted = paste && (await explainPredictedMessage(paste, options));
+  const predicted =
+    paste &&
+    ((await explainNamedFault(paste, options)) ?? (await explainPredictedMessage(paste, options)));
   if (predicted) return predicted;
   const assumed = assumeFinishedStack(described);
   return explainObservations(
@@ -64,4 +67,17 @@ async function explainPredictedMessage(
   return outcome.result.diagnosis.some(({ support }) => support === 'confirmed')
     ? outcome
     : undefined;
+}
+
+/** A line in unknown words is explained by a fault of the project that it names. */
+async function explainNamedFault(
+  paste: PastedText,
+  options: Parameters<typeof explainObservations>[1],
+): Promise<Outcome | undefined> {
+  const { isUnrelated, observations } = paste;
+  const isPossible = listObserved(observations, 'output').some(isFaultOutput);
+  if (!isUnrelated || !isPossible || !(options.project || options.template)) return undefined;
+  const unread = { ...paste, isUnrelated: false, isUnread: true };
+  const outcome = await explainObservations(observations, options, unread);
+  return outcome.result.diagnosis.some(({ support }) => support) ? outcome : undefined;
 }

@@ -29,11 +29,13 @@ import {
 } from '../../deploy/targets/targets.ts';
 import { explainTree, type Options } from './explain-tree.ts';
 import { concludeInquiry, needsCause, omitRequests, rateCause } from './files/investigation.ts';
+import { listFailingLines } from './files/named-faults.ts';
 import { createSavedFactSource } from './files/replay-operation.ts';
 import { omitSimulatedNames } from './files/simulated-names.ts';
 import { checkFiles, openFiles } from './files/use-files.ts';
 import { addHistory, findHistories, restoreStoppedTasks } from './history-evidence.ts';
 import { addLastClause } from './last-clauses.ts';
+import { addLastLines } from './last-lines.ts';
 import { addNamedCauses } from './named-causes.ts';
 import { addNextCommand, adviseOnPaste, findAccountStep } from './paste-advice.ts';
 import { isFragment, type PastedText, restateFragment } from './paste-fragment.ts';
@@ -192,13 +194,17 @@ export async function explainObservations(
     : stating;
   const isOpen = needsCause(observed, paste);
   const { readFacts = createSavedFactSource(records) } = options;
-  const { findings, ranked, checks, replays } = isOpen
-    ? await checkFiles(files, runs, observed, paste?.names.failedResources ?? [], {
-        scenario,
-        readFacts,
-      })
-    : { findings: observed.findings, ranked: [], checks: [], replays: [] };
-  const unread = replays.flatMap(({ assumptions }) => assumptions);
+  const clues = {
+    failedResources: paste?.names.failedResources ?? [],
+    failingLines: listFailingLines(
+      listObserved(observations, 'output'),
+      listObserved(observations, 'last-line'),
+    ),
+    isUnread: paste?.isUnread === true,
+  };
+  const { findings, ranked, checks, replays, assumptions } = isOpen
+    ? await checkFiles(files, runs, observed, clues, { scenario, readFacts })
+    : { findings: observed.findings, ranked: [], checks: [], replays: [], assumptions: [] };
   const investigation = isOpen
     ? concludeInquiry({
         stacks: observed.stacks,
@@ -218,7 +224,7 @@ export async function explainObservations(
     omitRequests(
       {
         ...observed,
-        assumptions: [...observed.assumptions, ...unread],
+        assumptions: [...observed.assumptions, ...assumptions],
         findings: findings.map((one) =>
           one.support
             ? one
@@ -239,7 +245,10 @@ export async function explainObservations(
     ...omitSimulatedNames(built, simulated, records),
     ...(investigation && { investigation }),
   };
-  const result = addContext(isPart ? restateFragment(whole, paste, name) : whole, observations);
+  const result = addLastLines(
+    addContext(isPart ? restateFragment(whole, paste, name) : whole, observations),
+    observations,
+  );
   return { result: text ? addNextCommand(result, text) : result, interrupted: false };
 }
 

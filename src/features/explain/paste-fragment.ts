@@ -13,6 +13,8 @@ import type { FindingResult, ResultDocument, StackResult } from '../../output/re
 
 export interface PastedText extends Paste {
   readonly text: string;
+  /** Set if the text has no known message, and is only compared with the findings of the project. */
+  readonly isUnread?: boolean;
 }
 
 const COMPLETED = 'The text is taken for a part of a known message, and the rest of it is assumed';

@@ -20,6 +20,7 @@ import type { DocumentParts } from '../../deploy/documents/result-document.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
 import { statesCause } from './files/rank-findings.ts';
 import { readDetails, showsExit } from './files/symptoms.ts';
+import { explainLateAnswer } from './late-answer.ts';
 import { hasSucceeded } from './paste-advice.ts';
 
 /** The output of a container can say why it exits or fails its health checks. */
@@ -60,6 +61,9 @@ export function addStatedCause(
     message ??
     (readsCrash ? (findPrintedCause(recent) ?? describeCrash(final, symptom)) : undefined);
   const found = known ?? (symptom && isOpen ? explainHealthChecks(symptom, output) : undefined);
+  const late =
+    !found && symptom && isOpen && explainLateAnswer(symptom, listObserved(observations, 'record'));
+  if (late) return { ...parts, findings: findings.map((one) => (one === symptom ? late : one)) };
   if (found === undefined)
     return errors.length > 0 || isSuccess ? parts : addFailedCall(parts, observations, stackName);
   if (errors.length === 0 && !message && !needsNoSymptom) return parts;

@@ -52,6 +52,12 @@ export function readHistory(revision: Revision): History {
   };
 }
 
+/** Whether the work tree has another version of a file than the revision. The path is from the root. */
+export function isModified({ root, commit }: Revision, path: string): boolean {
+  const query = ['diff-index', '--name-only', '--diff-filter=M', commit, '--', `:(literal)${path}`];
+  return queryGit(root, query).length > 0;
+}
+
 /** Lists the commit before each change of an input, the latest first. */
 export function listAncestors(
   history: History,

@@ -49,6 +49,7 @@ export { isTracked, listProjectFiles, nameTemplate } from './files.ts';
 export {
   type History,
   isEditedSince,
+  isModified,
   listAncestors,
   listRevertedAncestors,
   readHistory,

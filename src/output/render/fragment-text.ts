@@ -10,7 +10,7 @@ const ORIGIN = '(from pasted text)';
 /** Renders what a pasted fragment states, its cause and the next command. It has no times or counts. */
 export function renderFragment(
   result: ResultDocument,
-  { stackName, status, resource, messages, command }: FragmentResult,
+  { stackName, status, resource, messages, lastLines = [], command }: FragmentResult,
   options: TextOptions,
   limits: readonly string[],
 ): string[] {
@@ -25,8 +25,12 @@ export function renderFragment(
         (message) => !diagnosis.some(({ title }) => title.endsWith(message.replace(/\.$/, ''))),
       )
       .flatMap((message) => wrapText(message, 2, width)),
+    ...(lastLines.length === 0 ? [] : ['  The text ends with:']),
+    ...lastLines.flatMap((line) => wrapText(line, 4, width)),
   ];
-  const gap = investigation ? 'states no cause' : 'shows no failure of a stack or a service';
+  const gap = investigation
+    ? 'states no cause'
+    : 'has no known message of a failed stack or service';
   const advice = `The text ${gap}. Run this command, and pass its output to "explain --evidence":`;
   return [
     ...(stated.length === 0 ? [] : ['', ...stated]),

@@ -124,6 +124,8 @@ export interface FragmentResult {
   readonly resource?: string;
   /** The message of the failure or, without one, up to three other messages. */
   readonly messages: readonly string[];
+  /** How the pasted log ends, unless the result quotes that elsewhere. */
+  readonly lastLines?: readonly string[];
   /** The AWS CLI command that finds the cause, if `diagnosis` has no error. */
   readonly command?: string;
 }

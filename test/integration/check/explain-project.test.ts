@@ -68,7 +68,7 @@ test('a local stack wins over a file and a pipe, and an idle pipe ends in the us
   for (const argv of [[], ['web']]) assert.match(await runWithPipe(cwd, argv), /^0 .*\nSTABLE/s);
   const { code, stdout, stderr } = overcast(['delete', 'web.json'], cwd);
   assert.match(`${code} ${stdout}${stderr}`, /^2 .* delete web"/s);
-  assert.match(overcast(['explain', 'good morning'], cwd).stdout, /shows no failure/);
+  assert.match(overcast(['explain', 'good morning'], cwd).stdout, /has no known message/);
 });
 
 test('a fault counts for each service that has it, and for no other', (t) => {

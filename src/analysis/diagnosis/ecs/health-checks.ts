@@ -9,7 +9,7 @@ import { explainOtherPort, getHealthCheckAdvice } from './health-check-advice.ts
 import { explainHostValidation, explainRejectedCommand } from './host-validation.ts';
 import { findRefusingContainer, toInferredCause } from './inferred-faults.ts';
 import { diagnoseLateStart } from './late-start.ts';
-import { explainProtocolMismatch } from './protocol-mismatches.ts';
+import { explainProtocolMismatch, explainRefusedVersion } from './protocol-mismatches.ts';
 import { explainRedirect } from './redirects.ts';
 import { explainServerError, qualifyPathChanges } from './server-errors.ts';
 import {
@@ -57,6 +57,8 @@ function diagnoseUnhealthyTarget(
   const isDescribed = resource !== undefined && Object.keys(resource.properties).length > 0;
   const path = String((settings && getAtPath(resource?.properties, settings.pathProperty)) ?? '/');
   const protocol = explainProtocolMismatch(service, name, codes);
+  const version = resource && explainRefusedVersion(resource, name, codes);
+  if (version) return { ...version, because: stopped };
   if (protocol !== undefined) {
     const subject = { resource: resource ?? service.service, path: [] };
     return { code: 'TARGET-UNHEALTHY', ...protocol, ...subject, because: stopped };

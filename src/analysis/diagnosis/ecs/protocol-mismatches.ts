@@ -62,3 +62,20 @@ export function explainProtocolMismatch(
   const [symptom, hint] = MISMATCHES[protocolMismatch];
   return { title: `${group} health checks fail: port ${silentPort} ${symptom}`, hint };
 }
+
+/** A server refuses the version of HTTP with 505, and only `ProtocolVersion` makes a check use HTTP/2. */
+export function explainRefusedVersion(
+  resource: ServiceFailureCause['resource'],
+  group: string,
+  codes?: string,
+): ServiceFailureCause | undefined {
+  const version = String(resource.properties['ProtocolVersion']);
+  if (codes !== '505' || !['HTTP2', 'GRPC'].includes(version)) return undefined;
+  return {
+    code: 'TARGET-UNHEALTHY',
+    title: `${group} health checks fail: the server refuses HTTP/2, which ProtocolVersion ${version} selects`,
+    resource,
+    path: ['ProtocolVersion'],
+    hint: "Enable HTTP/2 in the server (without TLS, h2c with prior knowledge), or set the target group's ProtocolVersion to HTTP1.",
+  };
+}

@@ -112,7 +112,7 @@ const CUT_ID_LENGTH = 20;
 
 /** Whether the evidence has a logical ID or a construct path, and not a placeholder or an abbreviation. */
 export function isStatedId(id: string): boolean {
-  return /^[A-Za-z\d]+$|^[\w-]+(?:\/[\w-]+)+$/.test(id);
+  return /^[A-Za-z\d]+$|^[\w-]+(?:\/[\w :{}-]+|\/(?:from|to) [\w .:{}-]+)+$/.test(id);
 }
 
 /** The CDK CLI prints the path of a construct, from which its logical ID is made. */

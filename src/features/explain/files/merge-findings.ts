@@ -91,7 +91,10 @@ export function mergeFindings(
     const symptoms =
       failure?.observed.filter((other) => other.code !== 'STACK-WAITS' && isExplained(other)) ?? [];
     for (const symptom of symptoms) replaced.add(symptom);
-    return { ...combine(fault, symptoms[0]), support };
+    const combined = combine(fault, symptoms[0]);
+    const isQuoted = combined.evidence.some(({ text }) => text === one.quote?.text);
+    const evidence = [...combined.evidence, ...(one.quote && !isQuoted ? [one.quote] : [])];
+    return { ...combined, evidence, support };
   });
   const rank = (one: Finding): number => (isErrorFinding(one) ? Number(!statesCause(one)) : 2);
   const kept = observed.filter((one) => !replaced.has(one));

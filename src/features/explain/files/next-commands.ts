@@ -26,7 +26,7 @@ export function toStep(
   options: readonly string[],
 ): NextStep & { readonly command: string } {
   const quoted = [...words, ...options].map((word) =>
-    word === '<stack-name>' ? word : quoteShellWord(word),
+    /^<[\w.-]+>$/.test(word) ? word : quoteShellWord(word),
   );
   return { purpose, options, command: formatCommandLine(`overcast-cfn ${quoted.join(' ')}`) };
 }

@@ -47,6 +47,8 @@ export interface RankedFinding {
   readonly fault: Finding;
   readonly support: Support;
   readonly failure?: Failure;
+  /** The line of the log that names the fault. */
+  readonly quote?: Finding['evidence'][number];
 }
 
 const SUPPORTS: readonly Support[] = ['confirmed', 'consistent'];
@@ -62,6 +64,8 @@ const REFERRAL =
   /The following (resource|hook)|^Embedded stack|^Validation failed with \d+ error|^$/;
 const NOT_STABLE =
   /circuit breaker|stabilize|timed out waiting|Exceeded attempts|\(service |^Task failed|^Essential container/i;
+/** Such a status says that the server fails, and not why. */
+const SERVER_ERROR = /returns 5\d\d\b/;
 /** The faults that keep a resource other than a service in progress. */
 const WAITS: readonly Finding['code'][] = ['STACK-WAITS', 'CERTIFICATE-WAITS', 'RESOURCE-FAILED'];
 
@@ -202,7 +206,10 @@ export function statesCause(finding: Finding): boolean {
   if (!isErrorFinding(finding) || facts?.openQuestion) return false;
   if (findOutputCause([findPrintedError(finding) ?? '']) || facts?.isNamed) return true;
   if (toSymptomCode(finding) === 'TARGET-UNHEALTHY')
-    return ![undefined, 'timed out'].includes(readDetails(finding).answer);
+    return (
+      ![undefined, 'timed out'].includes(readDetails(finding).answer) &&
+      !(SERVER_ERROR.test(finding.title) && finding.hint?.startsWith('ECS replaces'))
+    );
   if (
     [
       'CONTAINER-EXITED',

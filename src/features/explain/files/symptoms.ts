@@ -41,7 +41,10 @@ const TASK_FAULTS: { readonly [Code in FindingCode]?: TaskFault } = {
   'IMAGE-NOT-PULLED': { preventsStart: true },
   'CONTAINER-REFUSED': { preventsStart: true },
   'CONTAINER-WAITS': { showsAs: ['CONTAINER-EXITED', 'CHECK-FAILS'] },
-  'PROGRAM-MISSING': { showsAs: ['CONTAINER-EXITED'], output: /not found|no such file/i },
+  'PROGRAM-MISSING': {
+    showsAs: ['CONTAINER-EXITED'],
+    output: /not found|no such file|bad interpreter|cannot execute|illegal option/i,
+  },
   'WRONG-PLATFORM': { showsAs: ['CONTAINER-EXITED'], output: /exec format/ },
   'CONTAINER-EXITED': {},
   'ESSENTIAL-ENDED': { showsAs: ['CONTAINER-EXITED'] },
@@ -93,6 +96,15 @@ const PREDICTED: { readonly [Code in FindingCode]?: Details } = {
 
 export function isTaskFault({ code }: Finding): boolean {
   return Object.hasOwn(TASK_FAULTS, code);
+}
+
+/** Whether a program that fails for this reason can print the line. */
+export function canPrint({ code }: Finding, line: string): boolean {
+  return TASK_FAULTS[code]?.output?.test(line) === true;
+}
+
+export function isFaultOutput(line: string): boolean {
+  return Object.values(TASK_FAULTS).some(({ output }) => output?.test(line));
 }
 
 export function preventsStart(fault: Finding): boolean {

@@ -20,8 +20,10 @@ import {
   redactSource,
   type TreeExplanation,
 } from '../explain-tree.ts';
+import { adviseOnOmitted, findOmittedProperty, tryEarlierVersions } from './earlier-version.ts';
 import { collectClues, findMismatch } from './match-stack.ts';
 import { mergeFindings, rankCheckedFiles } from './merge-findings.ts';
+import { supportByName } from './named-faults.ts';
 import type { RankedFinding } from './rank-findings.ts';
 import { type Failure, isSameFault, listFailures, statesCause } from './rank-findings.ts';
 import type { Replay, ReplayRequest } from './replay-operation.ts';
@@ -33,7 +35,7 @@ import {
   type StackSelection,
   selectStack,
 } from './select-stack.ts';
-import { isTaskFault } from './symptoms.ts';
+import { findPrintedError, isTaskFault } from './symptoms.ts';
 
 export interface OpenedFiles {
   readonly selection: StackSelection;
@@ -131,6 +133,15 @@ interface FileFindings {
   readonly ranked: readonly RankedFinding[];
   readonly checks: readonly CheckedFiles[];
   readonly replays: readonly Replay[];
+  readonly assumptions: readonly string[];
+}
+
+/** What a pasted text says outside its events. */
+interface TextClues {
+  readonly failedResources: readonly string[];
+  readonly failingLines: readonly string[];
+  /** Set if nothing else in the text is understood, so that only a fault that it names counts. */
+  readonly isUnread: boolean;
 }
 
 /** Checks the selected stack, and each failing stack whose template is only in the evidence. */
@@ -138,25 +149,49 @@ export async function checkFiles(
   { selection, request, root }: OpenedFiles,
   runs: TreeExplanation['runs'],
   { stacks, findings }: Pick<DocumentParts, 'stacks' | 'findings'>,
-  failedResources: readonly string[],
+  { failedResources, failingLines, isUnread }: TextClues,
   account: Pick<ReplayRequest, 'scenario' | 'readFacts'>,
 ): Promise<FileFindings> {
   const checks: CheckedFiles[] = [];
   let ranked: RankedFinding[] = [];
+  const assumptions: string[] = [];
+  // A line cannot overrule a cause that the evidence states.
+  const lines = findings.some((one) => statesCause(one) && !findPrintedError(one))
+    ? []
+    : failingLines;
+  const compare = (checked: CheckedFiles, own: readonly StackResult[]): readonly RankedFinding[] =>
+    rankCheckedFiles(checked, { stacks: own, findings, failedResources }).map(
+      (one) =>
+        supportByName(one, lines, checked.stack.target) ??
+        (isUnread ? { ...one, support: 'contradicted' } : one),
+    );
   const rank = (checked: CheckedFiles, own: readonly StackResult[]): readonly RankedFinding[] => {
     checks.push(checked);
-    return rankCheckedFiles(checked, { stacks: own, findings, failedResources });
+    return compare(checked, own);
   };
   if (selection.kind === 'selected') {
     const { stack } = selection;
     const deployed = root.options.parametersFile === undefined ? root.evidence.parameters : {};
     ranked.push(...rank({ stack, result: await stack.check(deployed) }, stacks));
+    const isUpdate =
+      stacks[0]?.operation === 'UPDATE' ||
+      findings.some((one) => findOmittedProperty(one, stack.target));
+    if (isUpdate && !ranked.some(({ support }) => support === 'confirmed')) {
+      const earlier = await tryEarlierVersions(stack, deployed, {
+        stacks,
+        findings,
+        failedResources,
+      });
+      ranked = [
+        ...earlier.ranked,
+        ...ranked.filter((one) => !earlier.ranked.some((other) => isRepeated(one, other))),
+      ];
+      assumptions.push(...earlier.assumptions);
+    }
   }
   for (const stack of selection.kind === 'several' ? selection.stacks : []) {
     const checked = { stack, result: await stack.check({}) };
-    const fitting = rankCheckedFiles(checked, { stacks, findings, failedResources }).filter(
-      ({ support }) => support !== 'contradicted',
-    );
+    const fitting = compare(checked, stacks).filter(({ support }) => support !== 'contradicted');
     ranked.push(...fitting);
     if (fitting.length > 0) checks.push(checked);
   }
@@ -194,13 +229,16 @@ export async function checkFiles(
       ...added.map((one) => (redact ? { ...one, fault: redactSource(one.fault, redact) } : one)),
     );
   }
-  const merged = mergeFindings(findings, ranked);
+  const merged = mergeFindings(findings, ranked).map((one) =>
+    selection.kind === 'selected' ? adviseOnOmitted(one, selection.stack.target) : one,
+  );
   const knowsRoutes = replays.some((one) => one.knowsRoutes);
   return {
     findings: knowsRoutes ? merged.map(omitPublicAddress) : merged,
     ranked,
     checks,
     replays,
+    assumptions: [...assumptions, ...replays.flatMap((one) => one.assumptions)],
   };
 }
 
