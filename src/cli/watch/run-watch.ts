@@ -26,6 +26,8 @@ export interface WatchedRun {
   isOutdated(): boolean;
   /** The files whose change started the run, if each is in the context of a build, and in no asset. */
   listImageEdits(): readonly string[] | undefined;
+  /** Forgets those files, because the assembly now has their changes. */
+  onSynthesized(): void;
 }
 
 /** Implements `--watch`: calls `run` now and after every change, until Ctrl-C. */
@@ -105,6 +107,9 @@ export async function runWatch(
   ];
   const watched: WatchedRun = {
     isOutdated: () => changed.size > 0,
+    onSynthesized() {
+      edits = [];
+    },
     listImageEdits() {
       const isIn = (all: readonly string[], file: string) => all.some((one) => isWithin(one, file));
       return edits.every((one) => isIn(directories.builds, one) && !isIn(directories.assets, one))

@@ -7,7 +7,7 @@ import type { DeployFlags } from '../flags.ts';
 import type { DisplayedProgress } from '../progress.ts';
 import { createEditHistory } from './edit-history.ts';
 import { showMergedLogs } from './merged-logs.ts';
-import { runWatch } from './run-watch.ts';
+import { runWatch, type WatchedRun } from './run-watch.ts';
 
 type Deploy = (
   app: App,
@@ -30,11 +30,12 @@ export async function watchDeployment(
   const notes = new Map<string, number>();
   let edit = 0;
   let setup: string | undefined;
-  let listImageEdits = (): readonly string[] | undefined => undefined;
+  let current: WatchedRun | undefined;
   const watchSession = {
     isInPlace,
     onVersions: history.onVersions,
-    listImageEdits: () => listImageEdits(),
+    listImageEdits: () => current?.listImageEdits(),
+    onSynthesized: () => current?.onSynthesized(),
   };
   const omitKnownNotes = (progress: Progress): Progress => ({
     ...progress,
@@ -55,7 +56,7 @@ export async function watchDeployment(
     context,
     async (watched) => {
       edit = history.begin();
-      ({ listImageEdits } = watched);
+      current = watched;
       let end: Parameters<typeof history.end>[0] = 'failed';
       await display(async (app, progress) => {
         const outcome = await deploy(app, {

@@ -79,6 +79,8 @@ export interface WatchSession {
   readonly isInPlace: boolean;
   /** The changed files since the previous run, if each is a source of an image and of no asset. */
   listImageEdits(): readonly string[] | undefined;
+  /** Says that the assembly has those changes, even if the deployment is then canceled. */
+  onSynthesized(): void;
   /** Receives a text for each service that identifies the version of its latest tasks. */
   onVersions(versions: ReadonlyMap<string, string>): void;
 }

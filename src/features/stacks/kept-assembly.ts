@@ -1,8 +1,16 @@
 // Decides whether an edit during `deploy --watch` can have changed what the CDK app writes.
 
 import { basename, dirname, extname, sep } from 'node:path';
-import { parseObject } from '../../base/common/index.ts';
-import { join, readSmallFile, relative, resolve, statSync } from '../../base/host/index.ts';
+import { parseObject, reportInput } from '../../base/common/index.ts';
+import {
+  existsSync,
+  join,
+  readSmallFile,
+  realpathSync,
+  relative,
+  resolve,
+  statSync,
+} from '../../base/host/index.ts';
 import type { WatchSession } from '../../deploy/requests/operations.ts';
 import type { CdkSynthesis } from '../../deploy/targets/cdk/synthesize.ts';
 import { digestFiles, listAppFiles } from './assembly-inputs.ts';
@@ -15,6 +23,9 @@ const LITERALS = new RegExp(String.raw`${LITERAL}(?:\s*[,+/]\s*${LITERAL})*`, 'g
 /** Other ways to leave a directory. */
 const CLIMBS =
   /\.parent\.parent|\.parents\[|dirname\([\w.]*dirname\(|getParent\(|filepath\.Dir\(|--show-toplevel/;
+/** What another program returns, such as the ID of a commit, can change at any time. */
+const RUNS_PROGRAM =
+  /child_process|\b(?:subprocess|execa|simple-git|git-rev\w*)\b|os\.(?:popen|system)|os\/exec|ProcessBuilder|Process\.Start/;
 const IMPORT = /\b(?:from|import|require|resolve)[\s(]+['"]([^'"]+)['"]/g;
 const ENVIRONMENT_FILES = ['.env', '.env.local'];
 
@@ -31,10 +42,10 @@ export async function synthesizeIfChanged(
 ): Promise<CdkSynthesis> {
   const directory = resolve(appDirectory);
   const files = listAppFiles(directory);
-  // Not every input of the app is watched.
   const settings = [directory, dirname(directory)].flatMap((one) =>
     ENVIRONMENT_FILES.map((name) => join(one, name)),
   );
+  for (const file of settings) reportInput(file);
   const digest = digestFiles([...files, ...settings]);
   const toKey = (synthesis: CdkSynthesis): string =>
     `${digest} ${statSync(join(synthesis.directory, 'manifest.json'), { throwIfNoEntry: false })?.mtimeMs}`;
@@ -49,6 +60,7 @@ export async function synthesizeIfChanged(
   kept.delete(session);
   const synthesis = await synthesize();
   kept.set(session, { synthesis, key: toKey(synthesis) });
+  session.onSynthesized();
   return synthesis;
 }
 
@@ -84,8 +96,16 @@ export function mayRead(directory: string, files: readonly string[], edited: str
       return [parts.join('/'), ...parts.filter((one) => /\w/.test(one))];
     });
     const modules = [...text.matchAll(IMPORT)].map(([, name = '']) => `${name}/`);
-    const isImported = packages.some((name) => modules.some((one) => one.startsWith(`${name}/`)));
-    return isImported || CLIMBS.test(text) || paths.some((path) => leadsThere(path, dirname(file)));
+    const isImported = modules.some(
+      (one) =>
+        packages.some((name) => one.startsWith(`${name}/`)) || isLinked(one, dirname(file), edited),
+    );
+    return (
+      isImported ||
+      CLIMBS.test(text) ||
+      RUNS_PROGRAM.test(text) ||
+      paths.some((path) => leadsThere(path, dirname(file)))
+    );
   });
 }
 
@@ -102,6 +122,15 @@ function listPackageNames(from: string, app: string): readonly string[] {
   if (contains(from, app) || dirname(from) === from) return [];
   const { name } = parseObject(readSmallFile(join(from, 'package.json')) ?? '') ?? {};
   return [...(typeof name === 'string' ? [name] : []), ...listPackageNames(dirname(from), app)];
+}
+
+/** Whether an installed package is a link to a directory that has the file. */
+function isLinked(module: string, from: string, edited: string): boolean {
+  const [name] = /^(?:@[^/]+\/)?[^./][^/]*/.exec(module) ?? [];
+  if (name === undefined) return false;
+  const path = join(from, 'node_modules', name);
+  if (!existsSync(path)) return dirname(from) !== from && isLinked(module, dirname(from), edited);
+  return contains(realpathSync(path), existsSync(edited) ? realpathSync(edited) : edited);
 }
 
 function contains(directory: string, path: string): boolean {

@@ -38,7 +38,7 @@ export function describeOtherSource(
   if (!isOtherFile && !isOtherEnvironment) return undefined;
   const describe = (source: StackSource): string =>
     [
-      ...(isOtherFile ? [`from ${toDisplayPath(source.path) || '.'}`] : []),
+      ...(isOtherFile ? [`from ${toDisplayPath(source.path) || 'this directory'}`] : []),
       ...(isOtherEnvironment ? [formatSelection(source.options)] : []),
     ].join(' ');
   return `Stack ${target.stackName} was deployed ${describe({ path, options })}. The update is ${describe(own)}`;

@@ -56,7 +56,7 @@ export function refuseTakeover(context: DeployContext, target: StackTarget, stac
   const rename = (name: string): string => formatStep(request, target, ['--stack-name', name]);
   throw new UserError(
     'InvalidOption',
-    `Stack ${stackName} was deployed from ${toDisplayPath(findSource(tx, stack).path) || '.'}. ${template.file} gets the same stack name, and would ${loss}`,
+    `Stack ${stackName} was deployed from ${toDisplayPath(findSource(tx, stack).path) || 'this directory'}. ${template.file} gets the same stack name, and would ${loss}`,
     {
       hint: [
         `To deploy it as a second stack, ${rename(suggestStackName(context, target))}`,

@@ -38,6 +38,7 @@ test('a trace is printed once for each edit, and what differs from it always', (
   assert.deepEqual(print('a', '12:00 start', 'KeyError'), ['12:00 start', 'KeyError']);
   assert.equal(print('b', '12:05 start', 'KeyError').length, 1);
   assert.deepEqual(print('c', '12:09 start', 'Other', 'KeyError').slice(1), ['Other', 'KeyError']);
+  assert.deepEqual(print('b', 'GET / 200', 'Other', 'KeyError'), ['GET / 200', 'Other']);
   edit = 2;
   assert.deepEqual(print('d', '12:10 start', 'KeyError'), ['12:10 start', 'KeyError']);
 });

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { listAppFiles } from '../../../../src/features/stacks/assembly-inputs.ts';
@@ -20,6 +21,7 @@ for (const [source, expected, edited = 'api/src/routes.ts'] of [
   ['', true, 'infra/api/main.py'],
   ["import { routes } from '../../api/src/routes'", true],
   ["import { routes } from 'shop-api/routes'", true],
+  ["require('node:child_process').execSync('git rev-parse HEAD')", true],
   ["fromAsset('../api')", true],
   ["fromAsset(path.join(\n  __dirname,\n  '..', '..',\n  'api',\n))", true],
   ["const root = resolve(__dirname, '../..'); fromAsset(join(root, name))", true],
@@ -35,7 +37,7 @@ for (const [source, expected, edited = 'api/src/routes.ts'] of [
 
 test('a synthesis is repeated after an edit that no watcher has seen, and after one that failed', async (t) => {
   const root = writeFiles(createTempDir(t), PROJECT);
-  const session = { listImageEdits: () => [join(root, 'api/src/routes.ts')] };
+  const session = { listImageEdits: () => [join(root, 'api/src/routes.ts')], onSynthesized() {} };
   let runs = 0;
   const run = (fails = false) =>
     synthesizeIfChanged(session, join(root, 'infra'), async () => {
@@ -51,4 +53,15 @@ test('a synthesis is repeated after an edit that no watcher has seen, and after 
   await run();
   await run();
   assert.equal(runs, 3);
+});
+
+test('an app may read the files of a package that is a link', (t) => {
+  const root = writeFiles(createTempDir(t), {
+    ...PROJECT,
+    'infra/bin/app.js': "require('linked/src/routes')",
+    'infra/node_modules/.keep': '',
+  });
+  symlinkSync(join(root, 'api'), join(root, 'infra/node_modules/linked'), 'junction');
+  const directory = join(root, 'infra');
+  assert.ok(mayRead(directory, listAppFiles(directory), join(root, 'api/src/routes.ts')));
 });
