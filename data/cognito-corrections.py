@@ -1,7 +1,7 @@
 """Corrects MiniStack where its answers differ from Cognito's, and names the calls that it lacks.
 
 Sources: the Cognito API reference, and the developer guide's pages on confirming accounts, on case
-sensitivity, on groups and on the revocation endpoint.
+sensitivity, on groups, and on the token and revocation endpoints.
 """
 
 import functools
@@ -176,6 +176,30 @@ def initiate_auth(initiate: Handler, data: Document) -> Response:
     preferred = data.get("AuthParameters", {}).get("PREFERRED_CHALLENGE")
     request = {**data, "AuthFlow": PASSWORD_FLOWS.get(preferred, "USER_AUTH")}
     return cognito._validate_client_secret_hash("InitiateAuth", request) or initiate(request)
+
+
+@replace("_get_tokens_from_refresh_token")
+def refresh_tokens(refresh: Handler, data: Document) -> Response:
+    client = cognito._find_pool_by_client_id(data.get("ClientId", ""))[2] or {}
+    if client.get("ClientSecret") and client["ClientSecret"] != data.get("ClientSecret"):
+        return refuse("NotAuthorizedException", f"Unable to verify the secret of client {data['ClientId']}")
+    return refresh(data)
+
+
+def refuse_refresh(headers: dict[str, str], form: dict[str, str]) -> Response | None:
+    """MiniStack refreshes a token of the hosted page for any client, and without its secret."""
+    grant = cognito._refresh_tokens.get(form.get("refresh_token", ""))
+    if form.get("grant_type") != "refresh_token" or not grant:
+        return None
+    client_id, secret = cognito._authenticate_client(headers, form)
+    client = cognito._find_pool_by_client_id(client_id)[2]
+    if not client or (client.get("ClientSecret") and client["ClientSecret"] != secret):
+        error = "invalid_client"
+    elif client_id != grant["client_id"]:
+        error = "invalid_grant"
+    else:
+        return None
+    return 400, {"Content-Type": "application/json"}, json.dumps({"error": error})
 
 
 def change_attributes(action: str, data: Document) -> Response:

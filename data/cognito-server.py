@@ -131,7 +131,7 @@ async def issue_tokens(headers, body, query):
     to_public = [(local, public) for public, local in settings["origins"]]
     if grant and replace_origin(grant["redirect_uri"], to_public) == replace_origin(given, to_public):
         grant["redirect_uri"] = given
-    return await cognito.handle_oauth2_token("POST", "/oauth2/token", headers, body, query)
+    return corrections.refuse_refresh(headers, form) or await cognito.handle_oauth2_token("POST", "/oauth2/token", headers, body, query)
 
 
 async def route(method, path, headers, body, query):

@@ -274,6 +274,66 @@ test('Cognito', async (t) => {
     },
   );
 
+  await t.test(
+    'a refresh needs the client and its secret (guide, "The token issuer endpoint"; API, GetTokensFromRefreshToken)',
+    async () => {
+      const redirect_uri = 'http://localhost/back';
+      const { UserPoolClient: own } = await call('CreateUserPoolClient', {
+        UserPoolId: pool.userPoolId,
+        ClientName: 'backend',
+        GenerateSecret: true,
+        AllowedOAuthFlowsUserPoolClient: true,
+        AllowedOAuthFlows: ['code'],
+        AllowedOAuthScopes: ['openid'],
+        CallbackURLs: [redirect_uri],
+      });
+      const post = (path: string, form: object) =>
+        fetch(pool.url + path, {
+          method: 'POST',
+          body: new URLSearchParams({ ...form }),
+          redirect: 'manual',
+        });
+      const ask = async (form: object) => (await post('/oauth2/token', form)).json();
+      const { username, password } = pool;
+      const client = { client_id: own.ClientId, client_secret: own.ClientSecret };
+      const login = await post('/login', {
+        client_id: own.ClientId,
+        response_type: 'code',
+        scope: 'openid',
+        redirect_uri,
+        username,
+        password,
+      });
+      const code = new URL(login.headers.get('location')).searchParams.get('code');
+      const { refresh_token } = await ask({
+        ...client,
+        grant_type: 'authorization_code',
+        code,
+        redirect_uri,
+      });
+      const errors = [];
+      for (const sender of [client, { client_id: own.ClientId }, { client_id: ClientId }])
+        errors.push((await ask({ ...sender, grant_type: 'refresh_token', refresh_token })).error);
+      for (const ClientSecret of [own.ClientSecret, undefined])
+        errors.push(
+          (
+            await call('GetTokensFromRefreshToken', {
+              ClientId: own.ClientId,
+              ClientSecret,
+              RefreshToken: refresh_token,
+            })
+          ).__type,
+        );
+      assert.deepEqual(errors, [
+        undefined,
+        'invalid_client',
+        'invalid_grant',
+        undefined,
+        'NotAuthorizedException',
+      ]);
+    },
+  );
+
   await t.test('boto3 manages an account, and a missing call is named and not blamed', async () => {
     const { stdout, stderr } = await cli.run('exec Web -- python3 /account.py');
     assert.equal(

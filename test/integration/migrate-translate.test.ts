@@ -85,6 +85,53 @@ describe('migrate translate', () => {
     assert.match(read('out/template.yml'), /DesiredCount:[^0]*AWS::NoValue/);
   });
 
+  // Source: the Amazon VPC User Guide. A security group drops what no rule allows.
+  it('keeps the network of a source with a retired database, and connects its variables', (t) => {
+    const withDatabase = (properties: string) =>
+      `${ISOLATED.replace('a1.eu-west-1.awsapprunner.com', '!GetAtt Data.Endpoint.Address').replace('SELF', 'DB_HOST')}
+  Other: { Type: AWS::EC2::Subnet, Properties: { VpcId: !Ref Vpc, CidrBlock: 10.2.3.0/24, AvailabilityZone: !Select [1, !GetAZs ''] } }
+  Closed: { Type: AWS::EC2::SecurityGroup, Properties: { GroupDescription: data, VpcId: !Ref Vpc } }
+  Subnets: { Type: AWS::RDS::DBSubnetGroup, Properties: { DBSubnetGroupDescription: data, SubnetIds: [!Ref Inner, !Ref Other] } }
+  Data: { Type: AWS::RDS::DBCluster, Properties: { Engine: aurora-postgresql, MasterUsername: shop, MasterUserPassword: '{{resolve:secretsmanager:db}}', DBSubnetGroupName: !Ref Subnets, VpcSecurityGroupIds: [!Ref Closed]${properties} } }`;
+    const translate = (properties: string) =>
+      createProject(t, {
+        source: withDatabase(properties),
+        'decisions.yml': { ...ANSWERS, env_sg: 'omit', subnets: null },
+      }).translate().stdout;
+    assert.match(translate(', EngineMode: serverless'), /TASK-CANNOT-REACH.*cannot create Data/s);
+    assert.match(translate(''), /CONNECTION-BLOCKED/);
+  });
+
+  it('keeps the name of a distribution on it, and the migration when the stack gets its name', (t) => {
+    const source = `${ISOLATED.replace('      Tags:', '      ServiceName: !Sub $${AWS::StackName}-web\n$&')}
+  Edge:
+    Type: AWS::CloudFront::Distribution
+    Properties:
+      DistributionConfig:
+        Enabled: true
+        Aliases: [shop.example.com]
+        Origins: [{ Id: web, DomainName: !GetAtt Web.ServiceUrl, CustomOriginConfig: { OriginProtocolPolicy: https-only } }]
+        DefaultCacheBehavior: { TargetOriginId: web, ViewerProtocolPolicy: allow-all, CachePolicyId: 4135ea2d-6df8-44a3-9df3-4b5a84be39ad }`;
+    const { translate, read, write } = createProject(t, { source });
+    const report = (new_host: string, ...args: string[]) => {
+      write('decisions.yml', {
+        ...ANSWERS,
+        env_sg: 'omit',
+        assign_public_ip: true,
+        custom_domain: null,
+        new_host,
+      });
+      const { code, stdout } = translate(...args);
+      assert.equal(code, 0, stdout);
+      return read('out/REPORT.md').replaceAll('\\', '');
+    };
+    assert.match(report('shop.example.com'), /Do not point shop.example.com .* bypass Edge/);
+    assert.match(
+      report('origin.example.com', '--stack-name', 'shop'),
+      /Change the origin of Edge to origin.example.com/,
+    );
+  });
+
   it('passes in the routed VPC of its source, also with the IDs of the account', (t) => {
     const routes = `
   Outer: { Type: AWS::EC2::Subnet, Properties: { VpcId: !Ref Vpc, CidrBlock: 10.2.2.0/24 } }

@@ -27,6 +27,7 @@ import { resourceRequestRule } from './rules/cloudformation/resource-request.ts'
 import { templateSizeRule } from './rules/cloudformation/template-size.ts';
 import { unfilledLiteralRule } from './rules/cloudformation/unfilled-literal.ts';
 import { unlistedTypeRule } from './rules/cloudformation/unlisted-type.ts';
+import { listedAuthorizationRule } from './rules/cloudfront/listed-authorization.ts';
 import { emptyRepositoryRule } from './rules/ecr/empty-repository.ts';
 import { disputedRequestRule } from './rules/ecs/disputed-request.ts';
 import { emptyStrategyRule } from './rules/ecs/empty-strategy.ts';
@@ -60,6 +61,7 @@ import { privateSubnetsRule } from './rules/elbv2/private-subnets.ts';
 import { unansweredTargetRule } from './rules/elbv2/unanswered-target.ts';
 import { literalPrincipalRule } from './rules/iam/literal-principal.ts';
 import { missingLogGroupRule } from './rules/logs/missing-log-group.ts';
+import { prefixSlashRule } from './rules/s3/prefix-slash.ts';
 import { partialArnRule } from './rules/secretsmanager/partial-arn.ts';
 import { secretAttachmentRule } from './rules/secretsmanager/secret-attachment.ts';
 import { dnsHostnamesRule } from './rules/servicediscovery/dns-hostnames.ts';
@@ -83,6 +85,8 @@ export const LINT_RULES: readonly LintRule[] = [
   unlistedFargateProviderRule,
   emptyStrategyRule,
   keptPropertyRule,
+  listedAuthorizationRule,
+  prefixSlashRule,
   disputedValueRule,
   newValueRule,
   referenceKindRule,

@@ -11,11 +11,13 @@ export {
 } from '../../deploy/requests/index.ts';
 export { seedWorld } from '../../deploy/seeding/seed-world.ts';
 export { listFiles, parseEvidence } from '../../deploy/targets/evidence-files.ts';
+export { expandTarget } from '../../deploy/targets/expand-target.ts';
 export { readBytes, readText } from '../../deploy/targets/read-text.ts';
 export {
   isFolder,
   openSelectedTargets,
   readScenario,
+  resolveStackName,
   type StackTarget,
   toDisplayPath,
 } from '../../deploy/targets/targets.ts';

@@ -141,6 +141,7 @@ export {
 } from './translate/report-text.ts';
 export type { Source } from './translate/source.ts';
 export { getBoundary } from './translate/source.ts';
+export { type SourceStack, toDistributions } from './translate/source-stack.ts';
 export { listCarriedTags } from './translate/tags.ts';
 export { getInstanceSize } from './translate/task-size.ts';
 export { type Translation, translateService } from './translate/translate.ts';

@@ -226,6 +226,8 @@ export interface LocalSite {
   readonly frontEnd?: string;
   /** Set if a behavior removes that header from GET and HEAD. */
   readonly dropsAuthorization?: true;
+  /** Set if each such behavior passes on the viewer's `Host`, which its origin therefore accepts. */
+  readonly forwardsHost?: true;
   /** Set if it leads to no service. */
   readonly servesOnlyFiles?: true;
   /** The keys of the load balancers that it leads to. */

@@ -702,6 +702,15 @@ PROPERTY-KEPT:
     PlacementStrategies: [{ Type: binpack, Field: memory }] #d
     PlacementStrategies: [] #c
 
+PREFIX-KEEPS-SLASH:
+  template: |
+    Upload:
+      Type: Custom::CDKBucketDeployment
+      Properties:
+        ServiceToken: arn:aws:lambda:us-east-1:123456789012:function:upload
+        DestinationBucketKeyPrefix: /app #f
+        DestinationBucketKeyPrefix: app #c
+
 DOCUMENTATION-DIFFERS:
   template: |
     Files:

@@ -19,6 +19,8 @@ export interface OutputPipes {
 export interface CommandOptions {
   readonly directory: string;
   readonly variables: NodeJS.ProcessEnv;
+  /** The path of a POSIX shell. @default - the system's shell */
+  readonly shell?: string | undefined;
   readonly timeoutMs?: number | undefined;
   /** Also copies the output to standard error. */
   readonly showsOutput?: boolean | undefined;
@@ -61,14 +63,14 @@ export async function runShellCommand(
 
 export async function captureShellCommand(
   command: string,
-  { directory, variables, timeoutMs, showsOutput, signal, pipes, onLine }: CommandOptions,
+  { directory, variables, shell, timeoutMs, showsOutput, signal, pipes, onLine }: CommandOptions,
 ): Promise<CommandEnd> {
   throwIfAborted();
   // In its own process group, the command can be stopped with all that it started.
   const child = spawn(command, {
     cwd: resolvePath(directory),
     env: variables,
-    shell: true,
+    shell: shell ?? true,
     detached: !IS_WINDOWS,
     windowsHide: true,
     stdio: ['ignore', ...(pipes?.ends ?? (['pipe', 'pipe'] as const))],

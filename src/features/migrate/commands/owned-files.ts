@@ -6,7 +6,7 @@ import { join } from '../../../base/host/index.ts';
 import { readBytes } from '../../internal/index.ts';
 import type { Blocker } from '../index.ts';
 import { ignoreInGit } from './ignore-in-git.ts';
-import { findOtherOwner } from './owners.ts';
+import { type Claim, findOtherOwner } from './owners.ts';
 import { type GeneratedFile, type Owner, writeGeneratedFiles } from './write-files.ts';
 
 interface OwnedFile extends GeneratedFile {
@@ -24,16 +24,17 @@ const readFile = (path: string) => Buffer.from(readBytes(path, 'Specify another 
  */
 export function writeOwnedFiles(
   directory: string,
-  owner: Owner,
+  claim: Claim,
   files: readonly OwnedFile[],
   prepare?: () => void,
 ): { readonly blockers: readonly Blocker[]; readonly notes: readonly string[] } {
+  const { formerName, ...owner } = claim;
   const copies: GeneratedFile[] = [];
   const own: GeneratedFile[] = [];
   const notes: string[] = [];
   for (const file of files) {
     const path = join(directory, file.name);
-    const other = findOtherOwner(directory, file.name, owner);
+    const other = findOtherOwner(directory, file.name, claim);
     if (other && readFile(path).equals(Buffer.from(file.content))) continue;
     own.push({ ...file, owner });
     if (other === undefined) continue;

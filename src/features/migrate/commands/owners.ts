@@ -1,6 +1,7 @@
 /** Determines the migration to which a generated file belongs. */
 
 import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { UserError } from '../../../base/common/index.ts';
 import { join } from '../../../base/host/index.ts';
 import { readText } from '../../internal/index.ts';
@@ -9,6 +10,9 @@ import { readDocumentWithoutValues, VALUES_FILE } from './documents.ts';
 import { type Owner, readRecordedOwner } from './write-files.ts';
 
 type Document = AnyInventory | Handoff | AdoptionManifest | RebuildManifest;
+
+/** An owner that an earlier run can have recorded under another name, before it knew the stack's. */
+export type Claim = Owner & { readonly formerName?: string | undefined };
 
 const MANIFEST = 'manifest.json';
 
@@ -30,9 +34,10 @@ export function getOwner(document: Document): Owner {
 }
 
 /** Returns the owner of an existing file, if that is known to be another one. */
-export function findOtherOwner(directory: string, name: string, own: Owner): Owner | undefined {
+export function findOtherOwner(directory: string, name: string, own: Claim): Owner | undefined {
   const found = existsSync(join(directory, name)) ? findOwner(directory, name) : undefined;
-  return found && !isSameOwner(found, own) ? found : undefined;
+  const names = [own.name, own.formerName ?? []].flat();
+  return found && !names.some((name) => isSameOwner(found, { ...own, name })) ? found : undefined;
 }
 
 /**
@@ -50,8 +55,16 @@ export function chooseDirectory(owner: Owner, name: string, earlier: string): st
 }
 
 function isSameOwner(a: Owner, b: Owner): boolean {
-  const keys = ['name', 'account', 'region', 'source'] as const;
-  return a.root === b.root && keys.every((key) => !a[key] || !b[key] || a[key] === b[key]);
+  const keys = ['name', 'account', 'region'] as const;
+  const [one, other] = [a.source, b.source];
+  // An assembly needs the name of a stack only if several have a service.
+  const isSameSource =
+    !one || !other || [other, dirname(other)].includes(one) || dirname(one) === other;
+  return (
+    a.root === b.root &&
+    isSameSource &&
+    keys.every((key) => !a[key] || !b[key] || a[key] === b[key])
+  );
 }
 
 function findOwner(directory: string, name: string): Owner | undefined {

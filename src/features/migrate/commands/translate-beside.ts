@@ -7,26 +7,10 @@ import {
   type JsonObject,
   toEnvironmentKey,
   toStrings,
-  UserError,
 } from '../../../base/common/index.ts';
-import {
-  type CommonOptions,
-  listNeededStacks,
-  loadWorlds,
-  runDeploy,
-  type StackTarget,
-  type Workspace,
-} from '../../internal/index.ts';
+import { loadWorlds, type StackTarget, type Workspace } from '../../internal/index.ts';
 import { parseSecret, type Source, type TranslatedService } from '../index.ts';
-
-export type ProofOptions = Pick<CommonOptions, 'region' | 'account' | 'scenario'>;
-
-export const SIMULATION = {
-  capabilities: ['CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO_EXPAND'],
-  runtime: 'simulation',
-  invent: true,
-  predict: false,
-} as const;
+import { deployAroundFailures, type ProofOptions } from './deploy-source.ts';
 
 export interface ProofSource {
   readonly source: Source & { readonly target?: StackTarget };
@@ -42,6 +26,8 @@ export interface Placement {
   readonly place?: ProofOptions;
   /** Why the routes of the tasks are unknown. Absent if the tasks are in the source's VPC. */
   readonly unchecked?: string;
+  /** The resources of the source that fail in the simulation, and are taken to exist. */
+  readonly assumed?: readonly string[];
 }
 
 interface LiveResource {
@@ -67,7 +53,10 @@ export async function placeBesideSource(
     region: options.region ?? target.place.region,
     account: options.account ?? target.place.accountId,
   };
-  const failure = await deploySource(workspace, target, path, { ...options, ...place });
+  const { failure, assumed } = await deployAroundFailures(workspace, target, path, {
+    ...options,
+    ...place,
+  });
   if (failure !== undefined)
     return {
       model,
@@ -80,13 +69,13 @@ export async function placeBesideSource(
   const service = resources.find(
     (one) => one.stackName === target.stackName && one.logicalId === stack?.service,
   );
-  const bound = bindSecrets(model, service);
+  const bound = bindVariables(bindSecrets(model, service), service);
   const find = (id: unknown) => resources.find(({ physicalId }) => physicalId === id)?.properties;
   const connectorArn = getAtPath(service?.properties, CONNECTOR_ARN);
   const connector = find(connectorArn);
   const subnets = toStrings(connector?.['Subnets']);
   const vpc = find(subnets[0])?.['VpcId'];
-  const leave = (unchecked: string): Placement => ({ model: bound, place, unchecked });
+  const leave = (unchecked: string): Placement => ({ model: bound, place, unchecked, assumed });
   if (hasOtherSubnets) return leave('the decisions name other subnets than those of the source');
   if (connectorArn === undefined) return leave('the source has no VPC connector');
   if (typeof vpc !== 'string' || !subnets.every(find))
@@ -116,44 +105,13 @@ export async function placeBesideSource(
   });
   return {
     place,
+    assumed,
     model: {
       ...bound,
       network: { ...model.network, vpc, subnets, securityGroups: [...new Set(securityGroups)] },
       loadBalancer: placeLoadBalancer(model, open, hasGateway ? undefined : subnets),
     },
   };
-}
-
-/** Returns why the source cannot be deployed. A fault that only stops a first creation is waived. */
-async function deploySource(
-  workspace: Workspace,
-  { template, stackName, parameters, fromAssembly }: StackTarget,
-  path: string,
-  options: ProofOptions,
-): Promise<string | undefined> {
-  const selection = fromAssembly
-    ? { target: path, stacks: [stackName] }
-    : { target: template.file, stackName, parameterOverrides: parameters };
-  const common = { ...options, ...SIMULATION, assumeExisting: true };
-  try {
-    const hasImports = !fromAssembly && template.text.includes('ImportValue');
-    // If one of these fails, the imports get placeholders, and the result says what is unknown.
-    for (const other of hasImports ? await listNeededStacks(template.file) : [])
-      await runDeploy(workspace, {
-        ...common,
-        target: other.template.file,
-        stackName: other.stackName,
-        parameterOverrides: other.parameters,
-      });
-    const { result } = await runDeploy(workspace, { ...common, ...selection });
-    if (result.stacks.every(({ status }) => status === 'CREATE_COMPLETE')) return undefined;
-    const error = result.diagnosis.find(({ severity }) => severity === 'error');
-    if (error === undefined) return result.verdict;
-    return error.logicalId ? `${error.code} at ${error.logicalId}` : error.code;
-  } catch (error) {
-    if (error instanceof UserError) return error.code;
-    throw error;
-  }
 }
 
 /** The real secrets show which keys the execution role needs. */
@@ -173,6 +131,25 @@ function bindSecrets(
   return model.secretKeys.length > 0
     ? model
     : { ...model, container: { ...model.container, secrets } };
+}
+
+/** The real addresses show whether the tasks can reach what their variables name. */
+function bindVariables(
+  model: TranslatedService,
+  service: LiveResource | undefined,
+): TranslatedService {
+  const live = filterObjects(
+    getAtPath(service?.properties, [...IMAGE, 'RuntimeEnvironmentVariables']),
+  );
+  const environment = model.container.environment.map((variable) => {
+    const value = live.find(({ Name }) => Name === variable.name)?.['Value'];
+    const isBound =
+      typeof variable.value !== 'string' &&
+      typeof value === 'string' &&
+      !value.includes('{{resolve:');
+    return isBound ? { ...variable, value } : variable;
+  });
+  return { ...model, container: { ...model.container, environment } };
 }
 
 /**

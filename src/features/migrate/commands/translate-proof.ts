@@ -2,12 +2,8 @@ import { maskOutput } from '../../../base/common/index.ts';
 import type { FindingResult } from '../../../output/result/index.ts';
 import { createWorkspace, runDeploy } from '../../internal/index.ts';
 import { type Blocker, type ProofStep, START_PARAMETER, type TranslatedService } from '../index.ts';
-import {
-  type ProofOptions,
-  type ProofSource,
-  placeBesideSource,
-  SIMULATION,
-} from './translate-beside.ts';
+import { type ProofOptions, SIMULATION } from './deploy-source.ts';
+import { type ProofSource, placeBesideSource } from './translate-beside.ts';
 
 const MISSING_ROUTE: Blocker = {
   key: 'subnets',
@@ -47,6 +43,8 @@ export async function proveTemplate(
   /** Why the routes were not checked. */
   readonly unchecked: string | undefined;
   readonly unrouted: readonly Blocker[];
+  /** The resources of the source that were taken to exist. */
+  readonly assumed: readonly string[];
 }> {
   const workspace = createWorkspace();
   const options = { ...findEnvironment(model), ...given };
@@ -54,6 +52,7 @@ export async function proveTemplate(
     model: placed,
     place,
     unchecked,
+    assumed = [],
   } = await placeBesideSource(workspace, model, source, options);
   const templateBody = template.format(placed);
   const steps: ProofStep[] = [];
@@ -90,6 +89,7 @@ export async function proveTemplate(
     placed.container.secrets.length > 0 && failed.some(({ code }) => code === 'TASK-NOT-ALLOWED');
   return {
     proof: steps,
+    assumed,
     unchecked,
     unrouted: [
       lacksRoute && MISSING_ROUTE,

@@ -23,6 +23,7 @@ import {
   openSelectedTargets,
   readScenario,
   readText,
+  resolveStackName,
   type StackTarget,
   seedWorld,
   type ValidateRequest,
@@ -38,6 +39,7 @@ import {
 } from '../index.ts';
 import { readDocument } from './documents.ts';
 import { invertConditions, listUnknownConditions } from './unknown-conditions.ts';
+import { addImporters } from './url-users.ts';
 
 export interface SourceRequest extends ValidateRequest {
   /** Files with the output of related describe calls. */
@@ -114,7 +116,27 @@ export function readSource(request: SourceRequest): Source & { readonly target?:
       hint: 'Define the parameter in a scenario, or translate the output of describe-service.',
     });
   }
-  return { ...source, target, blockers: [...source.blockers, ...blockers] };
+  const isNamed = name !== undefined && !target.fromAssembly;
+  const defaultName =
+    isNamed && findName(() => read({ stackName: resolveStackName({ target: request.target }) }));
+  const assembly = target.fromAssembly ? openSelectedTargets(options, scenario) : [];
+  const stack = source.stack && addImporters(source.stack, target, assembly);
+  return {
+    ...source,
+    ...(stack && { stack }),
+    ...(defaultName && { defaultName }),
+    target,
+    blockers: [...source.blockers, ...blockers],
+  };
+}
+
+function findName(read: () => Source): string | undefined {
+  try {
+    return read().Service.ServiceName;
+  } catch (error) {
+    if (error instanceof UserError) return undefined; // For example, a mapping lacks that stack.
+    throw error;
+  }
 }
 
 /** Only the inventory of a rebuild has a role. */

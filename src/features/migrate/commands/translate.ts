@@ -26,8 +26,8 @@ import {
 } from '../index.ts';
 import type { LiveAccess } from './account.ts';
 import { writeOwnedFiles } from './owned-files.ts';
+import type { Claim } from './owners.ts';
 import { readSource, type SourceRequest } from './translate-source.ts';
-import type { Owner } from './write-files.ts';
 
 export interface TranslateRequest extends SourceRequest {
   /** A file that does not exist yet has no decisions. */
@@ -70,6 +70,7 @@ export async function translate(
   let proof: readonly ProofStep[] = [];
   let unchecked: string | undefined;
   let unrouted: readonly Blocker[] = [];
+  let assumed: readonly string[] = [];
   if (model && template) {
     const { proveTemplate } = await import('./translate-proof.ts');
     const options = {
@@ -77,7 +78,7 @@ export async function translate(
       ...(account && { account }),
       ...(scenario && { scenario }),
     };
-    ({ proof, unchecked, unrouted } = await proveTemplate(
+    ({ proof, unchecked, unrouted, assumed } = await proveTemplate(
       model,
       {
         file: template.file,
@@ -88,9 +89,11 @@ export async function translate(
     ));
   }
   const exception = scenario ? ' Only what the scenario describes was checked.' : '';
-  const remarks = unchecked
-    ? [`The routes of the tasks were not checked, because ${unchecked}.${exception}`]
-    : [];
+  const remarks = [
+    assumed.length > 0 &&
+      `The simulation cannot create ${assumed.join(', ')} of the source. Connections to what it cannot create were not checked.`,
+    unchecked && `The routes of the tasks were not checked, because ${unchecked}.${exception}`,
+  ].flatMap((text) => text || []);
   const cutover = model && proof.at(-1)?.verdict === 'stable' ? describeCutover(source, model) : [];
   const blockers = [...translation.blockers, ...unrouted];
   const files = [
@@ -186,13 +189,13 @@ function checkOutput(source: Source, translation: Translation, unresolved?: Bloc
 }
 
 /** The services of two templates can have the same name. */
-function getSourceOwner({ Service }: Source, request: TranslateRequest): Owner {
+function getSourceOwner({ Service, defaultName }: Source, request: TranslateRequest): Claim {
   const { ServiceName: name, ServiceArn: arn } = Service;
   const [, , , region = request.region, account = request.account] = arn?.split(':') ?? [];
   // The stacks of a cloud assembly share its path.
   const { out, target, stackName = '' } = request;
   const source = relative(out, isFolder(target) ? join(target, stackName) : target);
-  return { name, account, region, source: arn ? undefined : source };
+  return { name, account, region, source: arn ? undefined : source, formerName: defaultName };
 }
 
 /** Returns what happened. An edited template does not block, because it may be the decisions file. */

@@ -6,7 +6,6 @@ import type { Section } from './report-text.ts';
 import type { Source } from './source.ts';
 
 export function describeCutover(source: Source, model: TranslatedService): readonly Section[] {
-  const hosts = model.loadBalancer.hosts.join(', ');
   const work = model.container.workSwitch
     ? ['Turn RunBackgroundWork off before you turn the work on in App Runner.']
     : [];
@@ -29,7 +28,7 @@ export function describeCutover(source: Source, model: TranslatedService): reado
         'Create the stack. Its load balancer, public IPv4 addresses, logs and tasks cost money, even without requests.',
         `Update it with ${START_PARAMETER}=true. Auto scaling starts the tasks, and CloudFormation does not wait for them. Continue once the target group has ${model.scaling.minSize} healthy.`,
         'Set Rollback to true in DeploymentCircuitBreaker. ECS now has a working version to return to.',
-        `Point ${hosts} to the output LoadBalancerDnsName, and change every user of the default URL.`,
+        ...describeSwitch(source, model),
         ...handOver,
         'Delete the App Runner service only when it gets no more requests. That ends the way back.',
       ],
@@ -43,6 +42,25 @@ export function describeCutover(source: Source, model: TranslatedService): reado
       ],
     ],
   ];
+}
+
+/** A name of a distribution must stay on it, or requests would bypass its cache, firewall and other origins. */
+function* describeSwitch(
+  { stack }: Source,
+  { loadBalancer }: TranslatedService,
+): Generator<string> {
+  const { distributions = [] } = stack ?? {};
+  const aliases = distributions.flatMap((one) => one.aliases.map((name) => name.toLowerCase()));
+  const isAlias = (host: string): boolean =>
+    [host, host.replace(/^[^.]+/, '*')].some((name) => aliases.includes(name.toLowerCase()));
+  const hosts = loadBalancer.hosts.filter((host) => !isAlias(host));
+  const names = distributions.map(({ name }) => name).join(', ');
+  if (hosts.length > 0)
+    yield `Point ${hosts.join(', ')} to the output LoadBalancerDnsName, and change every user of the default URL.`;
+  else
+    yield `Do not point ${loadBalancer.hosts.join(', ')} to the load balancer, which would bypass ${names}. The origin needs a name of its own: set new_host to one, and translate again.`;
+  if (names && hosts[0])
+    yield `Change the origin of ${names} to ${hosts[0]}, and keep the DNS records that lead to CloudFront.`;
 }
 
 function* describeOldStack(

@@ -1,6 +1,6 @@
 // Reads how the rest of a template relates to its App Runner service.
 
-import { filterObjects, getAtPath, type JsonValue } from '../../../base/common/index.ts';
+import { filterObjects, getAtPath, type JsonValue, toStrings } from '../../../base/common/index.ts';
 import {
   type CompiledTemplate,
   findLateReferences,
@@ -14,6 +14,10 @@ export interface SourceStack {
   readonly resources: readonly string[];
   /** The resources and outputs that have the default URL. */
   readonly urlUsers: readonly string[];
+  /** The names of those outputs, and of their exports. */
+  readonly urlExports: readonly string[];
+  /** The users that are CloudFront distributions. */
+  readonly distributions: readonly Distribution[];
   /** The other resources that refer to the service, or watch the metrics or events of App Runner. */
   readonly watchers: readonly string[];
   /** The security groups of the connector that limit outbound traffic. */
@@ -26,6 +30,19 @@ export interface SourceStack {
   /** Only a deployment determines the values of these. */
   readonly unknownTags: readonly string[];
   readonly hasUnknownBoundary: boolean;
+}
+
+interface Distribution {
+  readonly name: string;
+  readonly aliases: readonly string[];
+}
+
+export function toDistributions(
+  name: string,
+  { type, properties }: { readonly type: string; readonly properties: JsonValue },
+): readonly Distribution[] {
+  const aliases = toStrings(getAtPath(properties, ['DistributionConfig', 'Aliases']));
+  return type === 'AWS::CloudFront::Distribution' ? [{ name, aliases }] : [];
 }
 
 /** The translation has a successor for these. */
@@ -88,6 +105,12 @@ export function readSourceStack(
         hasUrl(value) ? `output ${name}` : [],
       ),
     ],
+    urlExports: Object.entries(model.outputs).flatMap(([name, { value, exportName }]) =>
+      hasUrl(value) ? toStrings([name, exportName ?? null]) : [],
+    ),
+    distributions: resources
+      .filter((one) => hasUrl(one.properties))
+      .flatMap((one) => toDistributions(one.logicalId, one)),
     boundary: isLiteral(boundary) ? boundary : undefined,
     tags,
     hasUnknownBoundary: boundary !== undefined && !isLiteral(boundary),

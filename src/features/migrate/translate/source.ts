@@ -92,6 +92,8 @@ export interface Source {
   readonly serviceSecurityGroup?: string;
   /** The decisions that an inventory answers. */
   readonly known?: { readonly web_acl: 'none'; readonly log_retention_days?: number | 'forever' };
+  /** The name that the service gets without `--stack-name`. */
+  readonly defaultName?: string;
   /** Set if the source is a template. */
   readonly stack?: SourceStack;
   /** Whether the tasks can leave the subnets of the connector. The gates of a rebuild verify only those. */

@@ -11,6 +11,7 @@ import { captureShellCommand } from '../../../deploy/targets/cdk/process.ts';
 import type { TestResult } from '../../../output/result/index.ts';
 import { openOutputPipes } from './output-pipes.ts';
 import { type collectTestInputs, inheritVariables } from './test-inputs.ts';
+import { chooseTestShell } from './test-shell.ts';
 
 export type TestEnd = Pick<TestResult, 'status' | 'reason' | 'exitCode' | 'output'>;
 type TestInputs = ReturnType<typeof collectTestInputs>;
@@ -73,9 +74,12 @@ async function runTestCommand(
       ...env,
       OVERCAST_CFN_OUTPUTS: file,
     };
+    const { shell, warning } = chooseTestShell(command, variables);
+    if (warning) onLine(warning);
     const { reason, exitCode, lines } = await captureShellCommand(command, {
       directory: '.',
       variables,
+      shell,
       signal,
       pipes: openOutputPipes(),
       onLine,
@@ -84,7 +88,7 @@ async function runTestCommand(
       status: reason === undefined ? 'passed' : 'failed',
       ...(reason !== undefined && { reason: `failed with ${reason}` }),
       ...(exitCode !== null && { exitCode }),
-      output: lines,
+      output: warning ? [...lines, warning] : lines,
     };
   } finally {
     await rm(folder, { recursive: true, force: true });

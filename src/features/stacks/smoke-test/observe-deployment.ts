@@ -142,7 +142,7 @@ function listHints({ emulators = {}, docker }: World): readonly string[] {
     missing.length > 0 &&
       `These calls to Cognito do not run here, so their failure says nothing about the stack: ${missing.join(', ')}.`,
     edge &&
-      `As on AWS, ${edge.origin} removes the Authorization header from GET and HEAD requests. If the test needs it, forward it with a cache policy, or with an origin request policy such as AllViewer.`,
+      `As on AWS, ${edge.origin} removes the Authorization header from GET and HEAD requests. If the test needs it, add it to the cache policy. With caching disabled, use the origin request policy ${edge.forwardsHost ? 'AllViewer' : 'AllViewerExceptHostHeader'}.`,
   ].flatMap((text) => text || []);
 }
 

@@ -90,6 +90,11 @@ export function listDistributionSites(context: EdgeContext): readonly Site[] {
         origins.at(-1)?.index ||
         origins.includes(undefined);
       const frontEnd = hasPages ? origins.at(-1)?.bucket : undefined;
+      const dropping = routes.flatMap(({ action }) =>
+        'upstream' in action && action.dropsAuthorization ? action : [],
+      );
+      const forwardsHost =
+        dropping.length > 0 && dropping.every(({ headers = [] }) => headers[0]?.[0] !== 'host');
       const hosts = listKnownStrings([...toArray(config['Aliases']), model['DomainName'] ?? null]);
       return hosts
         .flatMap((host) => parseOrigin('https', host) ?? [])
@@ -103,9 +108,8 @@ export function listDistributionSites(context: EdgeContext): readonly Site[] {
             ...(errorPages.length > 0 && { errorPages }),
             ...(buckets.length > 0 && { buckets }),
             ...(frontEnd && { frontEnd }),
-            ...(routes.some(({ action }) => 'upstream' in action && action.dropsAuthorization) && {
-              dropsAuthorization: true,
-            }),
+            ...(dropping.length > 0 && { dropsAuthorization: true }),
+            ...(forwardsHost && { forwardsHost }),
           }),
         );
     },

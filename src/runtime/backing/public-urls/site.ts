@@ -7,7 +7,14 @@ import type { LocalSite } from '../../containers/index.ts';
 export interface Site
   extends Pick<
     LocalSite,
-    'path' | 'resources' | 'isEdge' | 'omitted' | 'buckets' | 'frontEnd' | 'dropsAuthorization'
+    | 'path'
+    | 'resources'
+    | 'isEdge'
+    | 'omitted'
+    | 'buckets'
+    | 'frontEnd'
+    | 'dropsAuthorization'
+    | 'forwardsHost'
   > {
   /** Such as `https://notes.example.com`. It comes from `parseOrigin`. */
   readonly origin: string;

@@ -48,13 +48,23 @@ export async function checkDockerAvailability(
     ping = await sendRequest(address, '/_ping', timeoutMs);
     if (ping.status !== 200) throw new Error(ping.message);
   } catch (error) {
-    const { message, hint } = createDaemonUnavailableError(formatDaemonAddress(address), error);
-    return { usable: false, why: message, hint };
+    return describeSilence(address, error);
   }
   if (ping.isWindows) return { usable: false, ...WINDOWS_CONTAINERS };
   const wanted = [...new Set(images)];
+  // Docker Desktop answers a ping at once, but needs up to 10 seconds to wake for the next request.
+  const inspect = (image: string): Promise<DaemonResponse> =>
+    sendRequest(address, `/images/${encodeURI(image)}/json`, REQUIRED_DAEMON_TIMEOUT_MS);
+  let local: readonly DaemonResponse[];
+  try {
+    local = await Promise.all(wanted.map(inspect));
+  } catch (error) {
+    return describeSilence(address, error);
+  }
   const results = await Promise.all(
-    wanted.map((image) => probeImage(address, env, image, ping.isPodman)),
+    wanted.map((image, index) =>
+      local[index]?.status === 200 ? 'here' : probePull(address, env, image, ping.isPodman),
+    ),
   );
   const missing = results.find((result) => typeof result !== 'string');
   if (missing !== undefined) return { usable: false, ...missing, lacksImage: true };
@@ -62,19 +72,17 @@ export async function checkDockerAvailability(
   return { usable: true, here: select('here'), toPull: select('to-pull') };
 }
 
-async function probeImage(
+function describeSilence(address: DaemonAddress, error: unknown): DockerAvailability {
+  const { message, hint } = createDaemonUnavailableError(formatDaemonAddress(address), error);
+  return { usable: false, why: message, hint };
+}
+
+async function probePull(
   address: DaemonAddress,
   env: NodeJS.ProcessEnv,
   image: string,
   isPodman = false,
-): Promise<'here' | 'to-pull' | DockerUnavailable> {
-  const path = encodeURI(image);
-  const local = await sendRequest(
-    address,
-    `/images/${path}/json`,
-    scaleTimeout(DAEMON_TIMEOUT_MS),
-  ).catch(toErrorResponse);
-  if (local.status === 200) return 'here';
+): Promise<'to-pull' | DockerUnavailable> {
   const problem = findLocalPullProblem(image, { status: 400, message: '' }, true);
   if (problem !== undefined) return { why: problem.text, hint: problem.hint };
   const refusal = await (isPodman ? askRegistry(env, image) : askDaemon(address, env, image));

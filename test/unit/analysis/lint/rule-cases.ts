@@ -488,6 +488,22 @@ Parameters: { Label: { Type: String, Default: 'shop-\${AWS::Region}' } }`,
     fix: addDependsOn('Web', 'Attachment'),
     nearMiss: [':host:', ':password:'],
   },
+  'cloudfront/listed-authorization': {
+    template: `
+  Policy: { Type: AWS::CloudFront::OriginRequestPolicy, Properties: { OriginRequestPolicyConfig: { Name: tokens, HeadersConfig: { HeaderBehavior: whitelist, Headers: [Origin, authorization] }, CookiesConfig: { CookieBehavior: none }, QueryStringsConfig: { QueryStringBehavior: all } } } }`,
+    code: 'MAY-BE-REJECTED',
+    path: 'Resources/Policy/Properties/OriginRequestPolicyConfig/HeadersConfig/Headers/1',
+    fix: ['authorization', 'x-authorization'],
+    nearMiss: ['whitelist', 'allExcept'],
+  },
+  's3/prefix-slash': {
+    template: `
+  Upload: { Type: Custom::CDKBucketDeployment, Properties: { ServiceToken: 'arn:aws:lambda:us-east-1:123456789012:function:upload', DestinationBucketKeyPrefix: /app } }`,
+    code: 'PREFIX-KEEPS-SLASH',
+    path: 'Resources/Upload/Properties/DestinationBucketKeyPrefix',
+    fix: ['/app', 'app'],
+    nearMiss: ['/app', '/'],
+  },
   'efs/mount-target': {
     template: `
   Files: { Type: AWS::EFS::FileSystem }

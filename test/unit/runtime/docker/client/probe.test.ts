@@ -224,3 +224,15 @@ test('a daemon on a loopback TCP port is usable', async (t) => {
   );
   assert.deepEqual(found, usable([], []));
 });
+
+// Source: Docker's manual, "Resource Saver mode".
+test('a daemon that fails after its ping does not lack the image', async (t) => {
+  const server = createServer(({ url, socket }, response) =>
+    url === '/_ping' ? response.end('OK') : socket.destroy(),
+  );
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  t.after(() => server.close());
+  const DOCKER_HOST = `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const result = await checkDockerAvailability({ DOCKER_HOST }, ['web:1']);
+  assert.deepEqual([result.usable, 'lacksImage' in result], [false, false]);
+});
