@@ -130,7 +130,7 @@ export function quoteFinalError(output: readonly string[]): readonly string[] {
 const NO_OUTPUT =
   /^\W*$|\b[A-Z]+_(?:FAILED|COMPLETE|IN_PROGRESS)|^(?:Exit code|Stop(?:ped)? (?:reason|code|at)|Last status|Reason)\b|^(?:❌|✘|##\[)|Process completed with exit code/i;
 const SETTING = /^(?:export )?["']?[\w.-]+["']? ?[=:] ?\S+$/;
-const TOKEN = /(?=[\w+/=-]*\d)(?=[\w+/=-]*[A-Za-z])(?<![\w+/=-])[\w+/=-]{20,}/g;
+const TOKEN = /(?=[\w+/=-]*\d)(?=[\w+/=-]*[A-Za-z])(?<![\w+/=-])[\w+/=-]{20,}|^[\w+/]+=+$/g;
 const LAST_LINES = 3;
 
 /** @param isAnyText - Nothing shows that the text is a log, so it can be a file with secrets */
@@ -145,7 +145,7 @@ export function quoteLastLines(output: readonly string[], isAnyText: boolean): r
     .map((line) => (joined.every((text) => text.includes(maskOutput(line))) ? line : '****'))
     .map((line) => toQuote(line, /^/))
     .map((line) =>
-      isAnyText && SETTING.test(line)
+      isAnyText && SETTING.test(line) && !line.endsWith('=')
         ? line.replace(/([=:] ?).*/, '$1****')
         : line.replace(TOKEN, (token) => (isAnyText && !token.startsWith('/') ? '****' : token)),
     );

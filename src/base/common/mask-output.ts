@@ -35,13 +35,18 @@ const LABELS: readonly (readonly [label: string, value: string])[] = [
     String.raw`(?![a-z]{1,15}(?:[.,:]?\s|\.?$))[\w.~+/=-]{8,}`,
   ],
   [String.raw`--[\w-]{0,20}${SECRET_WORD} (?!-|id=)${QUOTE}?`, VALUE],
+  // The options of common clients. With mysql, -P takes a port.
+  [String.raw`\b(?:mysql|mariadb)[\w-]{0,8}(?: \S{1,200}){0,12}? -p(?!\d{1,5}\b)${QUOTE}?`, VALUE],
+  [String.raw`\b(?:redis|valkey)-cli(?: \S{1,200}){0,12}? -a ${QUOTE}?`, VALUE],
+  [String.raw`\bcurl(?: \S{1,200}){0,12}? (?:-u|--user) ${QUOTE}?[\w.@-]{1,100}:`, VALUE],
+  [String.raw`\bmachine \S{1,200} login \S{1,100} password |\bCookie: ?[\w.-]{1,100}=`, VALUE],
   [String.raw`\w:`, String.raw`[^\s:]{1,200}(?=@tcp\()`],
   [String.raw`\b(?:eyJ|gh[pos]_|github_pat_|sk_live_|xox[bp]-)`, String.raw`[\w.-]{16,}`],
 ];
 const LABELED_SECRETS = LABELS.map(([label, value]) => new RegExp(`(${label})(${value})`, 'gi'));
 /** Most texts fail this test, which is much faster than the patterns. Between words, "pass" is a verb. */
 const POSSIBLE_LABEL =
-  /pass(?!(?<= pass) [a-z])|pwd|secret|token|key|:\/\/[^\s:/@]*:|bearer |basic |@tcp|eyJ|gh[pos]_|_pat_|sk_live|xox/i;
+  /pass(?!(?<= pass) [a-z])|pwd|secret|token|key|:\/\/[^\s:/@]*:|bearer |basic |@tcp|eyJ|gh[pos]_|_pat_|sk_live|xox|mysql|mariadb|-cli |curl |cookie:/i;
 
 /** Masks the known values, and each value that a label, a URL or its own form marks as a secret. */
 export function maskOutput(text: string, knownValues: readonly string[] = []): string {

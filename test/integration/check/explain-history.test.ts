@@ -93,6 +93,8 @@ test('a line in unknown words is explained only by a fault that it names', async
   const refused = (file: string) =>
     `/bin/sh: line 1: ${file}: cannot execute: required file not found`;
   assert.equal(await rate(refused('/app/serve.sh')), 'likely PROGRAM-MISSING');
+  const { diagnosis } = await explain(cwd, '/app/serve.sh: line 2: psql: command not found');
+  assert.doesNotMatch(JSON.stringify(diagnosis), /which has CRLF/);
   for (const line of [refused('/app/other.sh'), 'app not found', '/app/serve.sh has started'])
     assert.equal(await rate(line), 'undefined ');
 });

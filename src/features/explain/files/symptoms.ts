@@ -99,8 +99,20 @@ export function isTaskFault({ code }: Finding): boolean {
 }
 
 /** Whether a program that fails for this reason can print the line. */
-export function canPrint({ code }: Finding, line: string): boolean {
-  return TASK_FAULTS[code]?.output?.test(line) === true;
+export function canPrint(fault: Finding, line: string): boolean {
+  return TASK_FAULTS[fault.code]?.output?.test(line) === true && !lacksOtherProgram(fault, line);
+}
+
+/** A script that reports a missing program has started, so it is not the one that is missing. */
+function lacksOtherProgram(fault: Finding, line: string): boolean {
+  const name =
+    /: (?:line )?\d+: (?:\S*\/)?([\w.-]+): (?:command not found|not found|No such file)/.exec(
+      line,
+    )?.[1];
+  const own = `${fault.title} ${joinEvidence(fault)} ${listOutput(fault).join(' ')}`;
+  return (
+    fault.code === 'PROGRAM-MISSING' && name !== undefined && !own.split(/[^\w.-]+/).includes(name)
+  );
 }
 
 export function isFaultOutput(line: string): boolean {
@@ -183,6 +195,7 @@ export function compareSymptoms(
   const [code, seen] = [toSymptomCode(fault), toSymptomCode(observed)];
   const { showsAs = [], output } = TASK_FAULTS[code] ?? {};
   const printed = findPrintedError(observed);
+  if (printed !== undefined && lacksOtherProgram(fault, printed)) return 'contradicted';
   const isUnspecific = observed.facts?.openQuestion !== undefined && preventsStart(fault);
   const fitsOutput = printed !== undefined && output?.test(printed) === true;
   if (

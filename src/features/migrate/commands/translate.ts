@@ -89,7 +89,12 @@ export async function translate(
     ));
   }
   const exception = scenario ? ' Only what the scenario describes was checked.' : '';
+  const isCutOff = proof.some(({ findings }) =>
+    findings.some(({ code }) => code === 'CONNECTION-BLOCKED'),
+  );
   const remarks = [
+    isCutOff &&
+      'To open the blocked connection, decide "join" for the security group of the connector, or allow TaskSecurityGroup at the destination.',
     assumed.length > 0 &&
       `The simulation cannot create ${assumed.join(', ')} of the source. Connections to what it cannot create were not checked.`,
     unchecked && `The routes of the tasks were not checked, because ${unchecked}.${exception}`,

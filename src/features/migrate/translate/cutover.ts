@@ -36,6 +36,10 @@ export function describeCutover(source: Source, model: TranslatedService): reado
     [
       'The way back',
       [
+        ...(source.stack?.distributions ?? []).map(
+          ({ name }) =>
+            `Change the origin of ${name} back, and wait until CloudFront has deployed that.`,
+        ),
         'Restore the DNS records and the users of the default URL, and wait for the TTL of the records.',
         ...work,
         `Update the stack with ${START_PARAMETER}=false.`,

@@ -59,3 +59,20 @@ it('a value that can name a resource is not masked in unrelated text', () => {
   const values = ['Xy7pQ2rs', 'prod/db-login', '/app/db1', 'postgres', 'arn:aws:ssm:1'];
   assert.deepEqual(values.filter(isLikelyPassword), ['Xy7pQ2rs']);
 });
+
+it('the password in the command of a common client is masked, and its other options are not', () => {
+  for (const line of [
+    'mysql -uroot -pzq47zq -h db',
+    "redis-cli -h cache -a 'zq47zq' ping",
+    'curl -s -u admin:zq47zq https://db.example.com',
+    'machine db.example.com login ann password zq47zq',
+    'Cookie: sid=zq47zq; theme=dark',
+  ])
+    assert.equal(maskOutput(line), line.replace('zq47zq', '****'));
+  for (const line of [
+    'mysql -P3306 --port 3306 -p shop',
+    'redis-cli -a $AUTH ping',
+    'curl -u admin https://a.test:80',
+  ])
+    assert.equal(maskOutput(line), line);
+});
