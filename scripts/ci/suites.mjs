@@ -79,6 +79,7 @@ export const SUITES = {
         'blocked-changes',
         'cache',
         'causes',
+        'explain-history',
         'select-environments',
         'stated-project',
       ),

@@ -31,6 +31,7 @@ const EXCEPTIONS: Record<string, string> = {
   'deploy/prediction/late-check-failures.ts': 'the stop reasons of ECS',
   'features/check/conclude/merge-reports.ts': 'drops duplicates',
   'features/check/explain/causes/add-causes.ts': 'duplicates share a search',
+  'features/explain/files/named-faults.ts': 'takes the files and ports that a title names',
   'features/explain/last-clauses.ts': 'omits text that the finding already states',
   'features/explain/observed-losses.ts': 'merges duplicates',
   'features/explain/trail-evidence.ts': 'the notes in saved evidence',

@@ -141,7 +141,7 @@ export interface FindingFacts {
   readonly openPort?: number;
   /** The catalog lacks the message of the failure, so the hint is general. */
   readonly isUnknownMessage?: true;
-  /** The advice is on the role, function or listener rule that the message names. */
+  /** The advice is on a particular cause, such as the role, function or listener rule that the message names. */
   readonly isNamed?: true;
   /** What the message of the failure leaves open. */
   readonly openQuestion?: string;

@@ -6,6 +6,8 @@ export interface Message {
   readonly hint: string;
   /** Set if the hint only says where to look for the cause. */
   readonly isReferral?: true;
+  /** The property of an ECS service that the hint corrects, and that an update keeps if it is omitted. */
+  readonly serviceProperty?: string;
   /** Set if many messages have these words, so that only this handler code confirms the hint. */
   readonly handlerCode?: string;
   /** Set if the message names no cause, and the description of the stopped task does. */

@@ -34,6 +34,7 @@ export const STATUS_REASONS: readonly Message[] = [
   {
     pattern:
       /The container \S+ (does not exist in the task definition|did not have a container port)/,
+    serviceProperty: 'LoadBalancers',
     hint: "Make ContainerName and ContainerPort in the service's LoadBalancers match a container and one of its PortMappings.",
   },
   {

@@ -67,11 +67,12 @@ export function explainLoopbackProxy(
   service: FailedServiceSnapshot,
   codes: string | undefined,
   checkedPort: string,
-): Pick<ServiceFailureCause, 'hint'> | undefined {
+): Pick<ServiceFailureCause, 'hint' | 'facts'> | undefined {
   const ports = listViews(service).flatMap(listBoundPorts);
   const port = ports.find((one) => String(one) !== checkedPort);
   if (codes !== '502' || port === undefined) return undefined;
   return {
+    facts: { isNamed: true },
     hint: `Port ${port} is open only at the task's own address, so a proxy cannot reach it on localhost. ${describeCause(service)} ${FIX}`,
   };
 }

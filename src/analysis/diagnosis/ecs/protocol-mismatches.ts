@@ -76,6 +76,7 @@ export function explainRefusedVersion(
     title: `${group} health checks fail: the server refuses HTTP/2, which ProtocolVersion ${version} selects`,
     resource,
     path: ['ProtocolVersion'],
+    facts: { isNamed: true },
     hint: "Enable HTTP/2 in the server (without TLS, h2c with prior knowledge), or set the target group's ProtocolVersion to HTTP1.",
   };
 }

@@ -2,7 +2,7 @@
 
 import { getAtPath } from '../../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
-import { KEPT_PROPERTIES } from '../../../cloudformation/resources/index.ts';
+import { findMessage, STATUS_REASONS } from '../../../base/messages/index.ts';
 import { expandTarget } from '../../../deploy/targets/expand-target.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { viewStack, walkStack } from '../../../input/language/index.ts';
@@ -47,9 +47,7 @@ function suggestBase({ fromAssembly }: StackTarget): string {
 
 /** Returns the property that a hint tells the user to correct, if the template does not have it. */
 export function findOmittedProperty(finding: Finding, target: StackTarget): string | undefined {
-  const name = KEPT_PROPERTIES.map(({ path }) => String(path[0])).find((one) =>
-    finding.hint?.includes(`in the service's ${one}`),
-  );
+  const name = findMessage(STATUS_REASONS, finding.cause?.reason ?? '')?.serviceProperty;
   if (name === undefined || !isErrorFinding(finding) || finding.support) return undefined;
   const services = walkStack(viewStack(expandTarget(target)), 'all')
     .flatMap((view) => view.listResources('all'))

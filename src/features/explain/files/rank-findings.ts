@@ -64,8 +64,8 @@ const REFERRAL =
   /The following (resource|hook)|^Embedded stack|^Validation failed with \d+ error|^$/;
 const NOT_STABLE =
   /circuit breaker|stabilize|timed out waiting|Exceeded attempts|\(service |^Task failed|^Essential container/i;
-/** Such a status says that the server fails, and not why. */
-const SERVER_ERROR = /returns 5\d\d\b/;
+/** No answer and a 5xx status say that the server fails, and not why. */
+const SYMPTOM_ANSWER = /^(timed out|5\d\d|)$/;
 /** The faults that keep a resource other than a service in progress. */
 const WAITS: readonly Finding['code'][] = ['STACK-WAITS', 'CERTIFICATE-WAITS', 'RESOURCE-FAILED'];
 
@@ -206,10 +206,7 @@ export function statesCause(finding: Finding): boolean {
   if (!isErrorFinding(finding) || facts?.openQuestion) return false;
   if (findOutputCause([findPrintedError(finding) ?? '']) || facts?.isNamed) return true;
   if (toSymptomCode(finding) === 'TARGET-UNHEALTHY')
-    return (
-      ![undefined, 'timed out'].includes(readDetails(finding).answer) &&
-      !(SERVER_ERROR.test(finding.title) && finding.hint?.startsWith('ECS replaces'))
-    );
+    return !SYMPTOM_ANSWER.test(readDetails(finding).answer ?? '');
   if (
     [
       'CONTAINER-EXITED',
