@@ -145,7 +145,7 @@ export function quoteLastLines(output: readonly string[], isAnyText: boolean): r
     .map((line) => (joined.every((text) => text.includes(maskOutput(line))) ? line : '****'))
     .map((line) => toQuote(line, /^/))
     .map((line) =>
-      isAnyText && SETTING.test(line) && !line.endsWith('=')
+      (isAnyText || line.includes('=')) && SETTING.test(line) && !line.endsWith('=')
         ? line.replace(/([=:] ?).*/, '$1****')
         : line.replace(TOKEN, (token) => (isAnyText && !token.startsWith('/') ? '****' : token)),
     );

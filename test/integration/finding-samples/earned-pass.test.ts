@@ -152,9 +152,12 @@ describe('a pass is earned', () => {
           const lacksBase =
             beside.code !== 0 &&
             beside.result.checklist?.some((one) => 'obstacle' in one && one.obstacle === 'base');
-          assert.ok(isBlocked(beside, code) || lacksBase, `files: ${summarize(beside)}`);
           // What is in a resource is a fact about the account.
           const codes = code === 'DELETE-FAILED' ? [code, 'DATA-LOSS'] : [code];
+          assert.ok(
+            codes.some((one) => isBlocked(beside, one)) || lacksBase,
+            `files: ${summarize(beside)}`,
+          );
           assert.ok(
             codes.some((one) => isBlocked(account, one)),
             `account: ${summarize(account)}`,

@@ -121,7 +121,9 @@ describe('an input that the base lacked', () => {
       }
       const run = (change: object) => check(t, base, buildProject(lack, true, change)).codes;
       assert.deepEqual(run({ key: 'other' }), ['DATA-LOSS']);
-      assert.ok(run({ edit: { VpcId: 'vpc-0aa10aa1' } }).includes('NAME-TAKEN'));
+      // A nested stack has no change set, so its conflict is reported as the failure of the resource.
+      const conflict = lack.endsWith('template') ? 'RESOURCE-FAILED' : 'NAME-TAKEN';
+      assert.ok(run({ edit: { VpcId: 'vpc-0aa10aa1' } }).includes(conflict));
       assert.ok(run({ added: { Queue: BAD_QUEUE } }).includes('SERVICE-REQUEST'));
     });
   }

@@ -146,7 +146,7 @@ for (const [name, error] of Object.entries(ERRORS))
     const write = (...more: Edit[]) => ({ 'web.json': writeService(TABLES, ...more) });
     const directory = createRepository(t, write(), write(error));
     const isOffered = overcastJson(argv, directory).result.acceptance?.offered.length !== 0;
-    assert.equal(isOffered, !/section|condition|parameter/.test(name));
+    assert.equal(isOffered, !/section|condition/.test(name));
     if (!isOffered) return;
     merge(writeFiles(directory, { [CONFIG]: readBlock(argv, directory) }));
     assert.equal(
