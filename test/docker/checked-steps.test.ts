@@ -67,7 +67,7 @@ describe('the first run', { concurrency: 3 }, () => {
     writeDockerfile('report/Dockerfile', 'COPY shared/totals /');
     cli.write('shared/totals', '');
     const listUnchecked = async () => {
-      const { code, result, story } = await deploy('--dockerfile app=Dockerfile');
+      const { code, result, story } = await deploy('--dockerfile app=Dockerfile --assume-existing');
       assert.equal(code, 0, story);
       return result.diagnosis.flatMap((one) =>
         /was not checked/.test(one.title) ? one.logicalId : [],
