@@ -100,6 +100,13 @@ describe('migrate translate', () => {
       }).translate().stdout;
     assert.match(translate(', EngineMode: serverless'), /TASK-CANNOT-REACH.*cannot create Data/s);
     assert.match(translate(''), /CONNECTION-BLOCKED/);
+    const source = withDatabase('').replace(
+      '!GetAtt Data.Endpoint.Address',
+      () => `!Sub 'postgres://shop:{{resolve:secretsmanager:db}}@\${Data.Endpoint.Address}/shop'`,
+    );
+    const decisions = { ...ANSWERS, env_sg: 'omit', subnets: null };
+    const { stdout } = createProject(t, { source, 'decisions.yml': decisions }).translate();
+    assert.match(stdout, /CONNECTION-BLOCKED/);
   });
 
   it('keeps the name of a distribution on it, and the migration when the stack gets its name', (t) => {

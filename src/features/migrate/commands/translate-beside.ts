@@ -143,11 +143,9 @@ function bindVariables(
   );
   const environment = model.container.environment.map((variable) => {
     const value = live.find(({ Name }) => Name === variable.name)?.['Value'];
-    const isBound =
-      typeof variable.value !== 'string' &&
-      typeof value === 'string' &&
-      !value.includes('{{resolve:');
-    return isBound ? { ...variable, value } : variable;
+    if (typeof variable.value === 'string' || typeof value !== 'string') return variable;
+    // A URL with a password still names its host.
+    return { ...variable, value: value.replace(/\{\{resolve:.*?\}\}/g, 'hidden') };
   });
   return { ...model, container: { ...model.container, environment } };
 }
