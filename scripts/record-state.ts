@@ -11,6 +11,7 @@ import { FIXTURES } from '../test/compatibility/state-fixtures.ts';
 import { recordAcceptances } from './record/acceptances.ts';
 import { recordConfiguration } from './record/configuration.ts';
 import {
+  recordAhead,
   recordDocker,
   recordDockerData,
   recordEnvironmentFile,
@@ -56,6 +57,7 @@ const RECORDERS: { readonly [name: string]: (recording: Recording) => Promise<vo
   acceptances: recordAcceptances,
   docker: recordDocker,
   provisional: recordProvisional,
+  ahead: recordAhead,
   watched: recordWatched,
   'environment-file': recordEnvironmentFile,
   'docker-data': recordDockerData,

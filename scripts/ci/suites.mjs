@@ -3,7 +3,7 @@
 // A path stands for every file whose path starts with it.
 
 /** The gate names the suites whose paths differ from this commit. */
-export const LAST_RELEASE = { version: '0.11.0', commit: '4341805e3' };
+export const LAST_RELEASE = { version: '0.12.0', commit: 'ede51c7eb' };
 
 /** The recorded times of the gate's slow tests must fit this. Three processes share them. */
 export const GATE_TEST_SECONDS_MAX = 2200;

@@ -32,6 +32,15 @@ export async function recordProvisional(recording: Recording): Promise<void> {
   await saveDockerState(recording);
 }
 
+/** The second version fails on AWS, and the third undoes it. */
+export async function recordAhead(recording: Recording): Promise<void> {
+  await buildImages();
+  const options = '--runtime docker --start-watch 1s --parameter-overrides Login=storekeeper';
+  for (const address of ['ENABLED', 'DISABLED', 'ENABLED'])
+    await recording.deploy(`ahead.yml ${options} Address=${address}`).ended;
+  await saveDockerState(recording);
+}
+
 export async function recordWatched(recording: Recording): Promise<void> {
   await buildImages();
   await recording.run('deploy service.yml --stack-name app --runtime docker');

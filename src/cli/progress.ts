@@ -61,7 +61,8 @@ export function createProgressDisplay(
     terminal.nowMs() - startMs < QUICK_CHECK_MS ? undefined : paint();
   const note: Note = (given, kind) => {
     const text = localizeCommands(given, terminal);
-    if (flags.quiet || (kind === 'detail' && !showsAll) || (kind === 'status' && !tree)) return;
+    const isMuted = flags.quiet && kind !== 'fallback';
+    if (isMuted || (kind === 'detail' && !showsAll) || (kind === 'status' && !tree)) return;
     const isWait = kind === 'status' || (kind === 'wait' && !showsAll);
     const wasShown = status.length > 0;
     status = isWait

@@ -133,3 +133,14 @@ for (const fixture of listFixtures('watched')) {
     assert.ok(clock.now() - startedAtMs < 10_000);
   });
 }
+
+for (const fixture of listFixtures('ahead'))
+  for (const given of [{ Login: 'storekeeper' }, {}])
+    test(`${fixture}: the repair passes with ${JSON.stringify(given)}, and keeps the task`, async (t) => {
+      const { deploy, running } = resume(t, fixture, 'ahead.yml');
+      const original = [...running];
+      const { verdict, diagnosis } = await deploy(given);
+      assert.deepEqual([verdict, diagnosis, [...running]], ['stable', [], original]);
+      const { diagnosis: changed } = await deploy({ Login: 'another' });
+      assert.ok(changed.some(({ code }) => code === 'NAME-TAKEN'));
+    });

@@ -69,6 +69,7 @@ test('each release has fixtures', () => {
     'format-12-0.9.0',
     'format-12-0.10.0',
     'format-12-0.11.0',
+    'format-12-0.12.0',
   ])
     assert(FORMATS.includes(format), format);
 });

@@ -221,6 +221,36 @@ describe('data stores in containers', { concurrency: 2 }, () => {
     assert.deepEqual(await cli.list('volume'), []);
   });
 
+  test('a changed password takes effect without a new task, also if the user is unknown', async (t) => {
+    const cli = createCli(t);
+    const instance = (engine: string) =>
+      `{ Type: AWS::RDS::DBInstance, DeletionPolicy: Delete, Properties: { ${engine}, DBName: shop,
+    DBInstanceClass: db.t3.micro, AllocatedStorage: '20', MasterUsername: !Ref Login, MasterUserPassword: !Ref Password } }`;
+    const resources = `  Orders: ${instance("Engine: postgres, EngineVersion: '15'")}
+  Users: ${instance("Engine: mysql, EngineVersion: '8.0'")}`;
+    const hosts = {
+      PGHOST: '!GetAtt Orders.Endpoint.Address',
+      MYSQL_HOST: '!GetAtt Users.Endpoint.Address',
+    };
+    cli.write(
+      'web.yml',
+      `Parameters: { Login: { Type: String, NoEcho: true }, Password: { Type: String, NoEcho: true } }
+${buildService(hosts, 'Essential: true', resources)}`,
+    );
+    const deploy = `deploy web.yml --runtime docker --no-predict --image mysql:8.0=${MYSQL} --parameter-overrides`;
+    const runSql = (password: string, sql: string) =>
+      Promise.allSettled([
+        runInTask(cli, `PGPASSWORD=${password} psql -U keeper -qAtc '${sql}' shop`),
+        runInTask(cli, `mariadb -ukeeper -p${password} -N shop -e '${sql}'`),
+      ]).then((all) => all.map((one) => one.value ?? 'refused'));
+    await succeed(cli, `${deploy} Login=keeper Password=first-pass-1`);
+    assert.deepEqual(await runSql('first-pass-1', 'CREATE TABLE t AS SELECT 45'), ['', '']);
+    const output = await succeed(cli, `${deploy} Password=second-pass-2`);
+    assert.deepEqual(await runSql('second-pass-2', 'SELECT * FROM t'), ['45', '45'], output);
+    assert.deepEqual(await runSql('first-pass-1', 'SELECT 1'), ['refused', 'refused']);
+    await assertHidden(cli, output, ['first-pass-1', 'second-pass-2']);
+  });
+
   test('Aurora MySQL of a simulated stack answers, and its data ends with that stack', async (t) => {
     const cli = createCli(t);
     cli.write('db.yml', AURORA);

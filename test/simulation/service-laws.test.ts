@@ -38,9 +38,9 @@ function openProject(t: TestContext, service: Service) {
   const listLive = () => containers.filter((one) => !one.isRemoved && one.exitAtMs > clock.nowMs);
   let [revision, named, image, output] = [0, '', '', 'first'];
   let program: Program = 'sound';
-  let isKilled = false;
+  let [isKilled, isCreated] = [false, false];
 
-  async function prepare({ before, change, program: next, fault }: Step) {
+  async function prepare({ before, change, program: next, fault, login }: Step) {
     const [first] = listLive();
     if (before.startsWith('kill') && first)
       Object.assign(first, { exitAtMs: clock.nowMs, exitCode: 1 });
@@ -54,7 +54,7 @@ function openProject(t: TestContext, service: Service) {
     if (revision === 1 || change === 'edit' || change === 'update')
       [program, image] = [next, `public.ecr.aws/shop/${next}:${revision}`];
     if (revision === 1 || change === 'update') named = image;
-    writeFileSync(target, toTemplate(service, named, output, fault));
+    writeFileSync(target, toTemplate(service, named, output, { fault, login }));
   }
 
   const deploy = async (step: Partial<Step>, options = {}) => {
@@ -75,10 +75,15 @@ function openProject(t: TestContext, service: Service) {
       interruptible(listener) {
         interrupt = listener;
       },
+      ...(step.login &&
+        (step.login === 'given' || !isCreated) && { parameterOverrides: { Login: 'storekeeper' } }),
+      invent: step.login === 'omitted, with --invent',
       ...WATCHES[watch],
       ...options,
     }).catch((error: unknown) => (error === KILLED ? undefined : Promise.reject(error)));
     isKilled = outcome === undefined;
+    isCreated ||= outcome?.result.stacks[0]?.status === 'CREATE_COMPLETE';
+    const own = containers.filter((one) => one.image === image && one.startedAtMs >= startMs);
     const isChecked = service.check !== 'none';
     const ready = listLive().filter(
       (one) =>
@@ -91,6 +96,7 @@ function openProject(t: TestContext, service: Service) {
       result: outcome?.result,
       program,
       isSignaled,
+      hasCrashed: own.some(({ exitAtMs }) => exitAtMs <= clock.nowMs),
       readyCount: ready.length,
       seconds: (clock.nowMs - startMs) / 1_000,
     };
@@ -110,8 +116,12 @@ for (const [law, generate] of [
       test(`SEED=${seed}`, async (t) => {
         const { service, steps } = generate(seed);
         const deploy = openProject(t, service);
-        for (const [index, step] of steps.entries())
-          assertAnswer(service, steps.slice(0, index + 1), await deploy(step));
+        for (const [index, step] of steps.entries()) {
+          const answer = await deploy(step);
+          assertAnswer(service, steps.slice(0, index + 1), answer);
+          // After two broken versions, only continue-rollback helps.
+          if (answer.result?.stacks[0]?.status === 'UPDATE_ROLLBACK_FAILED') break;
+        }
       });
   });
 
@@ -215,3 +225,17 @@ test('a crash between commands is named once, and one beyond the longest watch u
     assert.equal(answers[0].seconds > 100, ageSeconds === 100);
   }
 });
+
+for (const check of ['none', 'container'] as const)
+  test(`Ctrl-C does not pass a version that has crashed (check: ${check})`, async (t) => {
+    const deploy = openProject(t, { ...ONE_TASK, check });
+    await deploy({});
+    const signal = { name: 'SIGINT', afterSeconds: 20 } as const;
+    const { code, result, readyCount } = await deploy({ change: 'edit', program: 'once', signal });
+    assert.deepEqual([code, readyCount], [130, 1]);
+    assert.ok(result?.diagnosis.some((one) => one.code === 'CONTAINER-EXITED'));
+    const early = { name: 'SIGINT', afterSeconds: 1 } as const;
+    assert.equal((await deploy({ signal: early })).code, 130, 'the next command knows the crash');
+    assert.equal((await deploy({})).code, 0);
+    assert.equal((await deploy({ change: 'edit', program: 'sound', signal })).code, 0);
+  });

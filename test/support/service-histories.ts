@@ -43,6 +43,8 @@ export type Fault = keyof typeof FAULTS;
 
 export interface Step {
   readonly fault?: Fault | undefined;
+  /** How the command treats the NoEcho user of a named database. Absent if the template has none. */
+  readonly login?: 'given' | 'omitted' | 'omitted, with --invent';
   /** What happens before the deployment. */
   readonly before: 'nothing' | 'wait' | 'stop' | 'kill' | 'break' | 'kill, stop';
   /** An edit changes the image under its name. An update changes the task definition. */
@@ -84,9 +86,14 @@ export function generateFaultyHistory(seed: number): ReturnType<typeof generateH
   const { service, steps } = generateHistory(4 * seed + (seed % 3));
   let fault: Fault | undefined;
   const faulty = [...steps, ...steps].map((step): Step => {
-    // A command without a prediction cannot know a new fault.
-    if (step.watch !== 'skipped') fault = one([fault, fault, undefined, 'route', 'permission']);
-    return { ...step, program: one(['sound', 'sound', 'slow', step.program]), fault };
+    fault = one([fault, fault, undefined, 'route', 'permission']);
+    return {
+      ...step,
+      program: one(['sound', 'sound', 'slow', step.program]),
+      watch: one([step.watch, step.watch, 'skipped']),
+      login: one(['given', 'given', 'omitted', 'omitted, with --invent']),
+      fault,
+    };
   });
   return { service: { ...service, count: service.count || 1 }, steps: faulty };
 }
@@ -102,17 +109,23 @@ export interface Answer {
   readonly result: ResultDocument | undefined;
   readonly program: Program;
   readonly isSignaled: boolean;
+  /** Whether a container of the program has crashed during the command. */
+  readonly hasCrashed: boolean;
   /** The containers of the program that run and pass their check. */
   readonly readyCount: number;
 }
 
 /** @param steps - The history up to the deployment that has answered */
 export function assertAnswer(service: Service, steps: readonly Step[], answer: Answer): void {
-  const { code, result, program, isSignaled, readyCount } = answer;
+  const { code, result, program, isSignaled, hasCrashed, readyCount } = answer;
   const { diagnosis = [] } = result ?? {};
   const story = JSON.stringify([service, ...steps, code, diagnosis.map(({ title }) => title)]);
   const isSound = service.count === 0 || works(program, service);
   const { fault, watch } = steps.at(-1) ?? {};
+  assert.ok(
+    diagnosis.every(({ logicalId }) => logicalId !== 'Data'),
+    `It takes an equal value for a change: ${story}`,
+  );
   if (fault && watch !== 'skipped' && code !== undefined && code !== 130) {
     const isNamed = diagnosis.some((one) => one.code === FAULTS[fault] && one.severity === 'error');
     assert.ok(isNamed && code !== 0, `It has lost the fault: ${story}`);
@@ -120,7 +133,7 @@ export function assertAnswer(service: Service, steps: readonly Step[], answer: A
     return;
   }
   if (code === 0) {
-    const isWaived = isSignaled || watch === 'skipped';
+    const isWaived = (isSignaled && !hasCrashed) || watch === 'skipped';
     assert.ok(readyCount >= service.count, `It passes without its tasks: ${story}`);
     assert.ok(isSound || isWaived, `It passes although it fails: ${story}`);
     assert.ok(
@@ -153,11 +166,24 @@ const CAUSES = {
   },
 };
 
+const DATABASE = {
+  Type: 'AWS::RDS::DBInstance',
+  DeletionPolicy: 'Delete',
+  Properties: {
+    DBInstanceIdentifier: 'orders',
+    Engine: 'postgres',
+    DBInstanceClass: 'db.t3.micro',
+    AllocatedStorage: '20',
+    MasterUsername: { Ref: 'Login' },
+    ManageMasterUserPassword: true,
+  },
+};
+
 export function toTemplate(
   { check, hasSidecar, count }: Service,
   image: string,
   output: string,
-  fault?: Fault,
+  { fault, login }: Pick<Step, 'fault' | 'login'> = {},
 ): string {
   const Outputs = { Name: { Value: output } };
   if (check === 'app-runner') {
@@ -212,6 +238,7 @@ export function toTemplate(
   const Resources = {
     ...(isBalanced && balancing),
     ...(fault && CAUSES[fault]),
+    ...(login && { Data: DATABASE }),
     Task: {
       Type: 'AWS::ECS::TaskDefinition',
       Properties: {
@@ -241,5 +268,6 @@ export function toTemplate(
       },
     },
   };
-  return JSON.stringify({ Resources, Outputs });
+  const Parameters = { Login: { Type: 'String', NoEcho: true } };
+  return JSON.stringify({ ...(login && { Parameters }), Resources, Outputs });
 }

@@ -4,7 +4,7 @@ export interface AssumedResources {
   /** Set if only the faults of a first creation are waived. */
   readonly isCreationOnly?: true;
   /** Set if the stack does not exist on AWS, so that each of its updates stands for a creation. */
-  readonly isProvisional?: true;
+  readonly isAbsentOnAws?: true;
   /** Set once any fault of the base has been waived. */
   hasFaults: boolean;
   /** By stack ID and logical ID. */

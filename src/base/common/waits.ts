@@ -13,8 +13,9 @@ export const REMINDER_MS = 30 * SECOND_MS;
  * - `status`: a wait that only a terminal shows.
  * - `setting`: a fact that holds for later deployments too.
  * - `detail`: shown only on request.
+ * - `fallback`: the command does less than it was asked to. It is shown even with `--quiet`.
  */
-export type NoteKind = 'wait' | 'status' | 'setting' | 'detail';
+export type NoteKind = 'wait' | 'status' | 'setting' | 'detail' | 'fallback';
 export type Note = (text: string, kind?: NoteKind) => void;
 
 const waitsByNote = new WeakMap<Note, object[]>();

@@ -21,7 +21,7 @@ export interface EngineContext {
   /** Whether the operation has failed for a cause that AWS would not have. Its rollback then retains nothing new. */
   hasFailedLocally?(stack: Stack): boolean;
   /** Whether the stack runs only here, so that its update stands for a creation. */
-  isProvisional?(stack: Stack): boolean;
+  isAbsentOnAws?(stack: Stack): boolean;
   /** Returns the stack outside the simulation that exports this name, if one is known. */
   findOutsideExporter?(stack: Stack, exportName: string): string | undefined;
   /** Returns the comma-separated names of the stacks that import an export, if any. */

@@ -129,7 +129,7 @@ function classifyChange(
     // https://github.com/aws-cloudformation/cloudformation-coverage-roadmap/issues/2095
     return old.deletionPolicy === model.deletionPolicy ? 'none' : 'policy';
   }
-  const createOnly = context.isProvisional?.(stack)
+  const createOnly = context.isAbsentOnAws?.(stack)
     ? listIdentifyingProperties(facts)
     : facts.createOnly;
   const replaces =

@@ -86,7 +86,7 @@ export function withAssumedResources(
   }
 
   function update(request: HandlerRequest, next: () => ProgressEvent): ProgressEvent {
-    if (base.isProvisional) return waiveCreationFaults(provider, 'update', request, next());
+    if (base.isAbsentOnAws) return waiveCreationFaults(provider, 'update', request, next());
     const assumed = base.resources[toKey(request)];
     if (assumed === undefined) return next();
     const { previous = {}, desired, isRollback, nowMs } = request;

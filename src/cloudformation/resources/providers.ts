@@ -120,7 +120,7 @@ function createHandlers(
     store: account.other,
     storesWithin,
     hasFailedLocally: context.hasFailedLocally,
-    isProvisional: context.base?.isProvisional,
+    isAbsentOnAws: context.base?.isAbsentOnAws,
     mayStandFor: isInDoubt ? ecs.account.mayStandFor : undefined,
     listUsers: (identifier) => listServicesWithInterfaceIn(account.ecs, identifier),
     get nowMs() {

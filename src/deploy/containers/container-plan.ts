@@ -257,7 +257,7 @@ export function findDockerfileKey({
 }
 
 /** Whether a resource or another stack, which is not deployed yet, can supply the image's name. */
-function isProvisional({ root, name, image }: PlannedContainer): boolean {
+function hasUnsettledImage({ root, name, image }: PlannedContainer): boolean {
   const isPending = image === undefined || name === '' || hasPendingToken(`${name} ${image}`);
   return isPending || root.parameterSources !== undefined;
 }
@@ -282,7 +282,7 @@ function listProjectBuilds(
   // A project's images are built only if a runtime for containers was requested.
   const found = runtime === 'auto' ? [] : Object.entries(projectBuilds);
   return [...new Map<string, ProjectBuild>([...found, ...given])].flatMap(([key, build]) => {
-    if (key !== own && (!isProvisional(container) || claimed.includes(key))) return [];
+    if (key !== own && (!hasUnsettledImage(container) || claimed.includes(key))) return [];
     const exact = key === own && image !== undefined ? [toContainerKey({ name, image })] : [];
     const uses = [toDockerfileKey(key), ...exact].map((one) => ({ stackName, key: one }));
     // Containers share a build if everything that determines its content is the same.

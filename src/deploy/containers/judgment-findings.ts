@@ -18,7 +18,9 @@ export function explainJudgment(current: World, judged: JudgedService): readonly
   const { service, judgment, end, isExcused, record } = judged;
   const { stack, logicalId } = service;
   const world = { ...current, record };
-  if (judgment === 'idle' || end === 'cut-off') return [];
+  if (judgment === 'idle') return [];
+  if (end === 'cut-off')
+    return judged.failures.at(-1)?.kind === 'exit' ? describeFailures(world, judged) : [];
   if (judgment === 'open' && isExcused)
     return diagnoseLocalProblems(world, stack).filter((one) => one.logicalId === logicalId);
   const warnings = describeFailures(world, judged);

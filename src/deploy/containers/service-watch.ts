@@ -70,7 +70,7 @@ export interface JudgedService {
 export interface ServiceWatch {
   readonly service: StackService;
   readonly rules: WatchRules;
-  /** Set after Ctrl-C. The tasks then only need to be ready. */
+  /** Set after Ctrl-C. The tasks then only need to be ready, unless their version has failed. */
   isCanceled: boolean;
   /** The result of the last wait. */
   latest?: JudgedService;
@@ -95,10 +95,14 @@ export function createServiceWatch(
   const sinceMs = world.nowMs;
   let [firstReadyMs, lastReadyMs] = [Number.POSITIVE_INFINITY, sinceMs];
 
-  const findEnd = (waiter: StackWaiter, isReady: boolean): ServiceEvidence['end'] => {
+  const findEnd = (
+    waiter: StackWaiter,
+    isReady: boolean,
+    isProven: boolean,
+  ): ServiceEvidence['end'] => {
     if (waiter.isCutOff() || waiter.listBlocks().length > 0) return 'cut-off';
+    if (watch.isCanceled && !(isReady && isProven)) return 'cut-off';
     if (isReady) return undefined;
-    if (watch.isCanceled) return 'cut-off';
     const allowedMs = isTrial || firstReadyMs <= lastReadyMs ? watchedLimitMs : limitMs;
     if (world.nowMs < lastReadyMs + allowedMs + ecs.getDelayMs(arn)) return undefined;
     return stabilizing.isSet ? 'timeout' : 'deadline';
@@ -116,16 +120,18 @@ export function createServiceWatch(
   const findCrash = (): Crash | undefined => world.docker[key]?.crashes?.[arn];
   const savedCrash = findCrash();
   let earlierCrash: Crash | undefined;
-  const listWaits = (version: ServiceVersion): readonly TaskWait[] => {
+  const listWaits = (version: ServiceVersion, hasFailedTask: boolean): readonly TaskWait[] => {
     const { proof } = world.docker[key]?.watchResults?.[arn] ?? {};
+    const crash = findCrash();
     return version.ready.map((task) => {
+      const isSuspect = hasFailedTask || (crash && isOfVersion(task.task, crash));
       const usual = getTaskWait(
         task,
-        watch.isCanceled ? NO_WATCH : ages,
+        watch.isCanceled && !isSuspect ? NO_WATCH : ages,
         world.nowMs,
         watchedLimitMs,
       );
-      const wait = outlastCrash(usual, task, findCrash());
+      const wait = outlastCrash(usual, task, crash);
       const isProven = (getProvenMs(proof, version, task) ?? -1) >= wait.ageMs;
       return isProven ? { ...wait, untilMs: task.startedAtMs } : wait;
     });
@@ -152,7 +158,10 @@ export function createServiceWatch(
         hasProblem && (one.kind !== 'exit' || one.exit.onlyHere !== undefined);
       const { excusedUntilMs = -1 } = findActiveService(world, service) ?? {};
       const isCounted = ({ attemptAtMs }: TaskFailure): boolean => attemptAtMs > excusedUntilMs;
-      const waits = listWaits(version);
+      const waits = listWaits(
+        version,
+        failures.some((one) => isCounted(one) && !one.isOnPurpose),
+      );
       const tasks: readonly TaskEvidence[] = [
         ...failures.filter(isCounted).map(
           (one): TaskEvidence => ({
@@ -166,7 +175,7 @@ export function createServiceWatch(
       ];
       const hasFailed =
         state === 'failed' || state === 'rolling-back' || (hangs && !waitsForTimeout);
-      const end = findEnd(waiter, isReady);
+      const end = findEnd(waiter, isReady, countWorkingTasks(tasks, nowMs) >= desiredCount);
       const judgment = judgeService(
         {
           desiredCount: isLeftAlone ? 0 : desiredCount,

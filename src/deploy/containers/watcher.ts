@@ -93,7 +93,7 @@ async function probeTasks(
   if (isDone) await probing;
 }
 
-/** Announces the wait for young tasks. Ctrl-C then ends it, and the command too unless all are ready. */
+/** Announces the wait for young tasks. Ctrl-C then ends it, and the command too unless all are ready and none has failed. */
 function offerSkip(
   { world, note }: StackWaiter,
   watches: readonly ServiceWatch[],

@@ -158,7 +158,7 @@ export function createEngineContext(world: World, config: ControllerConfig): Eng
     hasResource: (stack: Stack, type: string, identifier: string) =>
       hasResource(getAccount(world, toEnvironmentKey(stack.place)), type, identifier),
     hasFailedLocally: (stack: Stack) => hasFailedLocally(world, stack),
-    isProvisional: (stack: Stack) => getStackSettings(world, stack)?.provisional !== undefined,
+    isAbsentOnAws: (stack: Stack) => findAssumedResources(world, stack)?.isAbsentOnAws === true,
     findOutsideExporter: (stack: Stack, name: string) =>
       asString(
         getAtPath(getAccount(world, toEnvironmentKey(stack.place)).taken, ['exports', name]),

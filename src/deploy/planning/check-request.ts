@@ -35,7 +35,11 @@ import { describeRejection } from '../documents/rejection.ts';
 import { assignToTarget } from '../documents/template-paths.ts';
 import { validateAnnotations } from '../targets/cdk/annotations.ts';
 import type { StackTarget } from '../targets/targets.ts';
-import { describeRetainedParameters, needsRecreation } from '../workspace/stored-parameters.ts';
+import {
+  describeRetainedParameters,
+  getDigestSalt,
+  needsRecreation,
+} from '../workspace/stored-parameters.ts';
 import { getRegistry } from '../workspace/transaction.ts';
 import { compileOnce } from './compile-once.ts';
 import { createLookups, type LookupAssumptions } from './lookups.ts';
@@ -183,6 +187,7 @@ function compileRequest(
   const existing = findStack(world.engine, place, stackName);
   const isNew = existing === undefined || needsRecreation(existing);
   const stackId = isNew ? generateStackId(world, place, stackName) : existing.stackId;
+  const digestSalt = isNew ? (target.digestSalt ?? stackId) : getDigestSalt(existing);
   const assumed: LookupAssumptions = { texts: [] };
   const original = toStorableText(template);
   // Another release can generate other placeholders. A base was deployed by this command.
@@ -213,7 +218,8 @@ function compileRequest(
     onUnknown: options.onUnknown,
     ...(target.parentResource && { parentResource: target.parentResource }),
     enclosing: files.enclosing,
-    digest: (name, value) => digestSecret(stackId, name, value),
+    digest: (name, value) => digestSecret(digestSalt, name, value),
+    digestSalt,
   };
   const lookups = createLookups(
     {
@@ -256,7 +262,8 @@ function compileRequest(
       processed: JSON.stringify(omitSecrets(result.template.body)),
     }),
   };
-  const compiled = { ...result, model: { ...model, body }, inventions };
+  const salt = digestSalt !== stackId && { digestSalt };
+  const compiled = { ...result, model: { ...model, body, ...salt }, inventions };
 
   return {
     target,

@@ -25,6 +25,14 @@ export interface RuntimeChoice {
   readonly fallback?: NonNullable<RuntimeSummary['fallback']>;
   /** Set if a runtime for containers was tried and cannot be used at all. */
   readonly lacksServer?: true;
+  /** Set if services are simulated although the user has not asked for that. */
+  readonly isFallback?: true;
+  /** Set if the choice also applies to stacks that an earlier fallback has left in the simulation. */
+  readonly movesStacks?: true;
+}
+
+export function fallBack(why: string): RuntimeChoice {
+  return { kind: 'simulation', why, isFallback: true };
 }
 
 /**
@@ -50,7 +58,7 @@ export async function chooseRuntime(
   }
   const images: string[] = [];
   for (const image of models().flatMap(listServiceImages)) {
-    if ('unknown' in image) return { kind: 'simulation', why: image.unknown };
+    if ('unknown' in image) return fallBack(image.unknown);
     images.push(request.images[image.reference] ?? image.reference);
   }
   if (images.length === 0) return { kind: 'simulation', why: 'no service runs an image' };
@@ -65,7 +73,7 @@ export async function chooseRuntime(
     const cause = result.lacksImage
       ? ({ fallback: 'image-unavailable' } as const)
       : ({ lacksServer: true } as const);
-    choice = { kind: 'simulation', why: result.why, ...cause };
+    choice = { ...fallBack(result.why), ...cause };
   }
   return choice;
 }

@@ -14,7 +14,7 @@ import type { Scenario } from '../../input/scenario/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { SensitiveValues } from '../../runtime/backends/sensitive-values.ts';
 import type { ContainerSettings, RuntimeKind, StackSettings } from '../../runtime/world/index.ts';
-import { getAwsState } from '../../runtime/world/index.ts';
+import { getAwsState, isCreationAssumed } from '../../runtime/world/index.ts';
 import { reportRejection } from '../documents/rejection.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import type { ReusedReports } from '../documents/reused-reports.ts';
@@ -29,6 +29,7 @@ import { toStoredSource } from '../workspace/stack-source.ts';
 import {
   applyPreviousPlaceholders,
   applyPreviousValues,
+  needsRecreation,
   omitPreviousDefaults,
 } from '../workspace/stored-parameters.ts';
 import type { Session, Transaction } from '../workspace/transaction.ts';
@@ -223,7 +224,7 @@ export function toPlanArguments(context: DeployContext, target: StackTarget) {
   const { onChangedValue } = context;
   const known = { invent, capabilities, rollbackDisabled, importsExisting, onChangedValue };
   const existsOnAws =
-    target.isProvisional ||
+    target.onAws?.waived ||
     (context.request.assumeExisting ??
       (findSavedSettings(context, target) ?? target.settings)?.existing);
   const options = { ...known, existsOnAws: Boolean(existsOnAws), worlds: context.tx.worlds };
@@ -250,8 +251,13 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
     ...target.files.substitutions,
     ...(Object.keys(images).length > 0 && { images }),
   };
-  const onAws = target.onAws ?? getAwsState(deployed);
   const isSaved = runsStage(request, 'saved-sources') && !request.ephemeral;
+  const isRuntimeOpen =
+    isSaved &&
+    !isRealTime({ kind }) &&
+    request.runtime === 'auto' &&
+    scenario === undefined &&
+    (stored === undefined || stored.isRuntimeOpen === true);
   const source = isSaved ? toStoredSource(context.tx, request, target) : stored?.source;
   return {
     runtime: kind,
@@ -270,13 +276,9 @@ export function resolveSettings(context: DeployContext, target: StackTarget): St
     ...(target.assembly && { assembly: target.assembly }),
     ...((target.isAdded ?? (target.isDependency && stored?.isAdded)) && { isAdded: true }),
     ...(source && { source }),
-    ...(onAws && { onAws }),
     ...(request.purpose?.kind === 'project-deploy' && { hasProjectSettings: true }),
-    ...((request.assumeExisting ?? target.existsOnAws ?? stored?.existing)
-      ? { existing: { ...stored?.provisional, ...stored?.existing } }
-      : (target.isProvisional ?? deployed?.provisional) && {
-          provisional: { ...deployed?.provisional },
-        }),
+    ...resolveAwsSettings(request, target, findLiveSettings(context, target), stored),
+    ...(isRuntimeOpen && { isRuntimeOpen }),
     ...(Object.keys(substitutions).length > 0 && { substitutions }),
     ...(isRealTime({ kind })
       ? { containers: resolveContainerSettings(context, target, stored?.containers) }
@@ -291,6 +293,31 @@ export function findSavedSettings(
   const world = tx.findSession(place, stackName)?.world;
   const existing = world && findStack(world.engine, place, stackName);
   return existing && world?.settings[existing.stackId];
+}
+
+/** Undefined if the stack is created, or created again. */
+function findLiveSettings(context: DeployContext, target: StackTarget): StackSettings | undefined {
+  const { world } = getSession(context, target);
+  const existing = findStack(world.engine, target.place, target.stackName);
+  return existing && !needsRecreation(existing) ? world.settings[existing.stackId] : undefined;
+}
+
+/** Says what AWS has of a stack, and why we believe that. */
+function resolveAwsSettings(
+  { assumeExisting }: ResolvedDeploy,
+  target: StackTarget,
+  live: StackSettings | undefined,
+  stored: StackSettings | undefined,
+): Pick<StackSettings, 'onAws' | 'existing' | 'isCreationAssumed'> {
+  const onAws = target.onAws ?? getAwsState(live) ?? live?.onAws;
+  if (!(assumeExisting ?? target.existsOnAws ?? stored?.existing)) return onAws ? { onAws } : {};
+  const { waived: _, ...state } = onAws ?? {};
+  const isCreated = onAws ? onAws.version !== undefined : live !== undefined;
+  return {
+    ...(onAws && { onAws: state }),
+    existing: { ...getAwsState(stored)?.waived, ...stored?.existing },
+    isCreationAssumed: !isCreated || isCreationAssumed(stored),
+  };
 }
 
 function resolveContainerSettings(

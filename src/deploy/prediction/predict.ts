@@ -252,7 +252,11 @@ function listUpdateWarnings(
   { result, nested = [], findings }: StackReport,
   predicted: readonly Finding[],
 ): readonly Finding[] {
-  const updated = [result, ...nested].filter(({ operation }) => operation === 'UPDATE');
+  // A stack that moves to Docker is created here.
+  const updated = [result, ...nested].filter(
+    ({ operation, onAws }) =>
+      operation === 'UPDATE' || (operation === 'CREATE' && onAws?.status?.startsWith('UPDATE')),
+  );
   return predicted.filter(
     (one) =>
       one.severity === 'warning' &&

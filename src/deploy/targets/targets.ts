@@ -104,10 +104,10 @@ export interface StackTarget extends StackIdentity, StackValues {
   readonly protection?: StackProtection;
   /** Set if the stack moves to Docker, and the user has stated that it exists on AWS. */
   readonly existsOnAws?: true;
-  /** Set if a new stack is to run in containers although AWS would not create it. */
-  readonly isProvisional?: boolean;
   /** Replaces that of the saved stack. */
   readonly onAws?: StackSettings['onAws'];
+  /** That of the saved stack in whose place it is created. */
+  readonly digestSalt?: string;
   readonly formerOutputs?: StackSettings['formerOutputs'];
   /** The IDs of the local images that its containers run by name. */
   readonly imageIds?: { readonly [image: string]: string };

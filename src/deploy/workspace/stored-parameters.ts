@@ -18,6 +18,21 @@ export function needsRecreation({ status }: Pick<Stack, 'status'>): boolean {
   return RECREATE_STATUSES.has(status);
 }
 
+/** Equal NoEcho values have equal tokens in all stacks that have taken each other's place. */
+export function getDigestSalt({ model, stackId }: Pick<Stack, 'model' | 'stackId'>): string {
+  return model.digestSalt ?? stackId;
+}
+
+/** Whether a NoEcho parameter of a saved stack has a value. */
+export function hasHiddenValue(
+  stack: Pick<Stack, 'model' | 'stackId'>,
+  name: string,
+  value: string,
+): boolean {
+  const { value: token = '' } = stack.model.parameters[name] ?? {};
+  return hasDigest(token, digestSecret(getDigestSalt(stack), name, value));
+}
+
 /**
  * Fills in unspecified parameters and tags from the deployed stack, like `aws cloudformation
  * deploy` and `cdk deploy`. Previous values override the stored scenario and template defaults.
@@ -121,7 +136,7 @@ export function getPreviousValues(
     if (type.startsWith('AWS::SSM::')) return []; // The SSM parameter name is not stored.
     const defaultValue = getDefault(declared, name);
     const isDefault =
-      defaultValue !== undefined && hasDigest(value, digestSecret(stackId, name, defaultValue));
+      defaultValue !== undefined && hasHiddenValue({ model, stackId }, name, defaultValue);
     return isDefault ? [] : [[name, [value].flat().join(',')]];
   });
   return Object.fromEntries(values);
@@ -139,7 +154,7 @@ export function describeRetainedParameters(target: StackTarget): readonly string
   return (target.retainedParameters ?? []).flatMap((name) => {
     const value = target.parameters[name] ?? '';
     if (findToken(value) !== undefined) {
-      return `NoEcho parameter ${name} keeps its previous value, which is not stored, so conditions cannot compare it`;
+      return `NoEcho parameter ${name} keeps its previous value, which is not stored`;
     }
     const defaultValue = getDefault(declared, name);
     if (defaultValue === undefined || defaultValue === value) return [];

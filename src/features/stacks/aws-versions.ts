@@ -25,12 +25,17 @@ import {
 import { toBasePurpose } from '../../deploy/requests/purpose.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import { isSamePlace } from '../../deploy/workspace/locate-stack.ts';
-import { getPreviousValues, needsRecreation } from '../../deploy/workspace/stored-parameters.ts';
+import {
+  getDigestSalt,
+  getPreviousValues,
+  needsRecreation,
+} from '../../deploy/workspace/stored-parameters.ts';
 import type { Session, Transaction } from '../../deploy/workspace/transaction.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
-import { markLocalFailure } from '../../output/result/index.ts';
+import { markLocalFailure, type StackResult } from '../../output/result/index.ts';
 import {
   type AwsState,
+  bringStackBack,
   createDeployedBase,
   getAccount,
   getAwsState,
@@ -41,14 +46,7 @@ import {
   type World,
 } from '../../runtime/world/index.ts';
 import { inheritSettings } from './docker/move-stacks.ts';
-
-const UPDATE_REFUSALS: readonly Finding['code'][] = [
-  'RESOURCE-FAILED',
-  'SERVICE-REQUEST',
-  'NAME-TAKEN',
-  'STACK-FAILED',
-  'ECS-REQUEST',
-];
+import { isUpdateRefusal } from './update-refusals.ts';
 
 /** The account as AWS would have it, and the stacks to deploy there. */
 export interface AwsStart {
@@ -68,26 +66,36 @@ export async function returnToAws(
   targets: readonly StackTarget[],
 ): Promise<AwsStart> {
   const removed: SavedStack[] = [];
-  const isTarget = (target: StackTarget, { place, stackName }: Stack): boolean =>
-    target.stackName === stackName && isSamePlace(target.place, place);
-  for (const world of start.worlds)
+  const findTarget = ({ place, stackName }: Stack): StackTarget | undefined =>
+    targets.find((one) => one.stackName === stackName && isSamePlace(one.place, place));
+  for (const world of start.worlds) {
+    // A stack that is new in Docker can be an update of its simulated original.
+    const moved = (world.movedStacks ?? []).filter(
+      ({ stack, isReplaced }) => !isReplaced && findTarget(stack)?.onAws?.version,
+    );
+    for (const one of moved) bringStackBack(world, one);
     for (const stack of listRootStacks(world)) {
       const settings = world.settings[stack.stackId];
       const used = removed.filter((other) => usesOutputs(stack, other.stack));
-      if (!(settings && (getAwsState(settings) || used[0]))) continue;
+      const isMoved = moved.some((one) => one.stack === stack);
+      if (!(settings && (getAwsState(settings) || used[0] || isMoved))) continue;
       const isAbsent = isAbsentOnAws(settings) || used.some(({ earlier }) => !earlier);
       const earlier = isAbsent ? undefined : toEarlierTarget(world, stack, removed);
       removed.push({ stack, settings, earlier });
-      if (getAwsState(settings) && !targets.some((one) => isTarget(one, stack)))
+      if (getAwsState(settings) && !findTarget(stack))
         context.request.note?.(
           `Stack ${stack.stackName} runs here, but its last deployment would fail on AWS. Deploy it again to see why`,
         );
     }
+  }
   const next = targets.map((target): StackTarget => {
-    const { stack, settings } = removed.find((one) => isTarget(target, one.stack)) ?? {};
-    if (!stack || !settings) return { ...target, isProvisional: false };
-    const resolved = addSavedValues({ ...context, tx: start }, target);
-    return { ...resolved, settings, formerOutputs: stack.outputs, isProvisional: false };
+    const { stack, settings } = removed.find((one) => findTarget(one.stack) === target) ?? {};
+    const { onAws: _, ...resolved } = stack
+      ? addSavedValues({ ...context, tx: start }, target)
+      : target;
+    if (!stack || !settings) return resolved;
+    const digestSalt = getDigestSalt(stack);
+    return { ...resolved, settings, digestSalt, formerOutputs: stack.outputs };
   });
   const runner = createRunner(start, {}, { hidden: {}, secrets: {} }, {});
   for (const { stack } of removed.toReversed()) {
@@ -115,8 +123,19 @@ function toEarlierTarget(
   stack: Stack,
   others: readonly SavedStack[],
 ): LinkedTarget | undefined {
+  const state = getAwsState(world.settings[stack.stackId]) ?? readRunningVersion(world, stack);
+  const target = toVersionTarget(world, stack, state);
+  const dependsOn = others.flatMap(({ earlier }) => earlier?.stackName ?? []);
+  return target && { ...target, dependsOn };
+}
+
+/** Opens a saved version of a stack. Undefined if the state has none. */
+export function toVersionTarget(
+  world: World,
+  stack: Stack,
+  { version }: AwsState = {},
+): StackTarget | undefined {
   const settings = world.settings[stack.stackId];
-  const { version } = settings?.onAws ?? readAwsState(world, stack) ?? {};
   if (version === undefined || settings === undefined) return undefined;
   const model = { ...stack.model, body: { original: version.template } };
   const saved = toSavedTarget(world, { ...stack, model });
@@ -124,7 +143,6 @@ function toEarlierTarget(
   return {
     ...inheritSettings({ ...saved, files, parameters: version.parameters }, world, stack),
     settings,
-    dependsOn: others.flatMap(({ earlier }) => earlier?.stackName ?? []),
   };
 }
 
@@ -180,20 +198,20 @@ function eraseRemains({ world, registry }: Session, stack: Stack): void {
 export function judgeOnAws(
   done: readonly StackOutcome[],
   expected: PredictedRun,
-  isAhead: (outcome: StackOutcome) => boolean,
 ): readonly StackOutcome[] {
   const roots = expected.results.filter(({ parent }) => parent === null);
   const local = done.map((outcome) => {
-    if (!isAhead(outcome)) return outcome;
-    const { provisional } = outcome.settings;
+    const state = getAwsState(outcome.settings);
+    if (state === undefined) return outcome;
+    const { waived } = state;
     const onAws = roots.find(({ stackName }) => stackName === outcome.result.stackName);
     // Local data is lost here, whatever AWS would do.
     const isMoot = (one: Finding): boolean =>
       getPolicy(one).warning === 'update-cost' &&
       isAbsentOnAws(outcome.settings) &&
-      (provisional !== undefined || one.code !== 'DATA-LOSS');
+      (waived !== undefined || one.code !== 'DATA-LOSS');
     const findings = outcome.findings.filter(
-      (one) => !isMoot(one) && !(provisional && onAws && isCreationError(one)),
+      (one) => !isMoot(one) && !(waived && onAws && isCreationError(one)),
     );
     return onAws?.verdict === 'stable'
       ? excuseUpdate({ ...outcome, findings })
@@ -206,7 +224,7 @@ export function judgeOnAws(
 function excuseUpdate(outcome: StackOutcome): StackOutcome {
   const { result, nested = [], findings } = outcome;
   const errors = findings.filter(isErrorFinding);
-  const isRefused = errors.length > 0 && errors.every(({ code }) => UPDATE_REFUSALS.includes(code));
+  const isRefused = errors.length > 0 && errors.every(isUpdateRefusal);
   if (result.operation !== 'UPDATE' || !isRefused) return outcome;
   const hint =
     'AWS would deploy this template, but the stack that runs here cannot be updated to it. To try the template without the data of that stack, run "deploy --state-dir <another directory>".';
@@ -223,9 +241,14 @@ function excuseUpdate(outcome: StackOutcome): StackOutcome {
 /** Returns what AWS keeps of a stack if its next operation fails. Undefined if its template was not saved. */
 export function readAwsState(world: World, stack: Stack | undefined): AwsState | undefined {
   if (stack === undefined || needsRecreation(stack)) return {};
-  const saved = getAwsState(world.settings[stack.stackId]);
+  const settings = world.settings[stack.stackId];
+  const { isSkipped: _, ...saved } = getAwsState(settings) ?? settings?.onAws ?? {};
+  return settings?.onAws || saved.waived ? saved : readRunningVersion(world, stack);
+}
+
+export function readRunningVersion(world: World, stack: Stack): AwsState | undefined {
   const template = stack.model.body?.original;
-  if (saved !== undefined || template === undefined) return saved;
+  if (template === undefined) return undefined;
   const nested = listStackTree(world.engine, stack)
     .slice(1)
     .flatMap(({ model: { body, resources } }) => {
@@ -256,27 +279,32 @@ export function saveAwsStates(
     const { place, stackName } = stack;
     const earlier = before.findSession(place, stackName)?.world ?? world;
     const old = earlier === world ? undefined : findStack(earlier.engine, place, stackName);
-    const wasAhead = old && getAwsState(earlier.settings[old.stackId]);
     const onAws = expected.results.find((one) => !one.parent && one.stackName === stackName);
-    const completes = onAws?.failure === null && onAws.verdict !== 'reverted';
+    const completes = isCompleted(onAws);
     const hasChanged = ended !== undefined && !stack.status.includes('ROLLBACK');
-    const isAhead =
-      completes && isDeployed(result) ? false : wasAhead || (hasChanged && !completes);
+    const known = getAwsState(saved);
+    const isAhead = completes && isDeployed(result) ? false : known || (hasChanged && !completes);
     const key = toQualifiedStackName(place, stackName);
     const images = start.worlds.find(({ seen }) => seen?.byStack[key])?.seen?.byStack[key];
-    const state = isAhead ? readAwsState(earlier, old) : undefined;
-    const { onAws: _, provisional, ...others } = saved;
-    const next: StackSettings = {
-      ...others,
-      ...(state && {
-        onAws: { ...state, ...(images && isDeployed(result) && { images: omitOutput(images) }) },
-      }),
-      ...(provisional && (state || !isDeployed(result)) && { provisional }),
-    };
+    const state = isAhead ? (known ?? readAwsState(earlier, old)) : undefined;
+    const next = withAwsState(
+      saved,
+      state && { ...state, ...(images && isDeployed(result) && { images: omitOutput(images) }) },
+    );
     if (isDeepStrictEqual(next, saved)) continue;
     world.settings[stack.stackId] = next;
     tx.session(world.kind).commit();
   }
+}
+
+export function isCompleted(onAws: StackResult | undefined): boolean {
+  return onAws?.failure === null && onAws.verdict !== 'reverted';
+}
+
+/** @param state - Undefined if AWS has the version that runs here */
+export function withAwsState(settings: StackSettings, state: AwsState | undefined): StackSettings {
+  const { onAws, provisional, ...others } = settings;
+  return { ...others, ...(state && { onAws: state }) };
 }
 
 /** What a container prints can be secret. */

@@ -32,6 +32,7 @@ import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import { buildUndeployedResult } from '../../output/result/index.ts';
 import { formatCluster } from '../../runtime/backends/cluster-options.ts';
 import { type ChangeSet, isChangeSetCurrent } from '../../runtime/world/index.ts';
+import { reviseAwsVersions } from './plan-deployment.ts';
 import { buildDeployResult, concludeRun, resumePending, runStacks } from './run-plans.ts';
 
 export async function runChangeSet(
@@ -90,6 +91,7 @@ async function execute(
   try {
     const aborted = await resumePending(context, tx.session(world.kind), runner);
     if (aborted !== undefined) return aborted;
+    await reviseAwsVersions(context, []);
     const plan = { ...restorePlan(world, changeSet, existing), protection };
     const run = await runStacks(context, [plan.target], [plan], runner);
     // The change set brings its own scenario.

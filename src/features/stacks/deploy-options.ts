@@ -69,16 +69,26 @@ function validateTest(request: ResolvedDeploy): void {
     throw new UserError('InvalidOption', 'Cannot use --test with --no-execute', {
       hint: 'Remove one of the options.',
     });
-  if (runtime === 'simulation') refuseSimulatedTest(request);
+  if (runtime === 'simulation') refuseSimulation(request);
 }
 
-export function refuseSimulatedTest(request: ResolvedDeploy): void {
-  if (request.test === undefined || !runsStage(request, 'smoke-test')) return;
+/** Returns the option that has no effect without containers. With a chosen simulation, `--build` reads the Dockerfile. */
+export function findContainerOption(request: ResolvedDeploy): string | undefined {
+  const { test, builds = {}, runtime, scenario } = request;
+  if (!runsStage(request, 'smoke-test')) return undefined;
+  if (test !== undefined) return '--test';
+  const isChosen = runtime !== 'auto' || scenario !== undefined;
+  return !isChosen && Object.keys(builds).length > 0 ? '--build' : undefined;
+}
+
+export function refuseSimulation(request: ResolvedDeploy): void {
+  const option = findContainerOption(request);
+  if (option === undefined) return;
+  const otherwise =
+    option === '--test' ? 'remove --test' : '--runtime simulation to only read the Dockerfile';
   throw new UserError(
     'InvalidOption',
-    '--test requires containers, but the stacks would be simulated',
-    {
-      hint: 'Use --runtime docker, or remove --test.',
-    },
+    `${option} requires containers, but the stacks would be simulated`,
+    { hint: `Use --runtime docker, or ${otherwise}.` },
   );
 }

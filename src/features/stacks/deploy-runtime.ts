@@ -1,12 +1,17 @@
 import { UserError } from '../../base/common/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
 import { listContainerPlans } from '../../deploy/containers/container-plan.ts';
-import { chooseRuntime, type RuntimeChoice } from '../../deploy/planning/choose-runtime.ts';
+import {
+  chooseRuntime,
+  fallBack,
+  type RuntimeChoice,
+} from '../../deploy/planning/choose-runtime.ts';
 import type { StackPlan } from '../../deploy/planning/plan-deploy.ts';
 import { findImportRuntime } from '../../deploy/planning/plan-import.ts';
 import {
   type DeployContext,
   type DeployPlan,
+  findSavedSettings,
   listPlannedTree,
   resolveSettings,
 } from '../../deploy/planning/plan-stacks.ts';
@@ -59,7 +64,24 @@ export function inferRuntimeFromImports(
   });
 }
 
-/** Existing stacks keep their runtime. All new stacks share one choice. */
+/** Whether all saved targets are simulated without the user's wish, and can move to Docker. */
+async function mayLeaveSimulation(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+): Promise<boolean> {
+  const { tx, request } = context;
+  const saved = targets.filter((one) => findSavedSettings(context, one)?.runtime === 'simulation');
+  const isOpen = saved.every((one) => resolveSettings(context, one).isRuntimeOpen);
+  if (saved.length === 0 || !isOpen || request.remove || !request.execute) return false;
+  const { findMoveObstacle } = await import('./docker/needed-stacks.ts');
+  const { world } = tx.session('simulation');
+  return saved.every(({ place, stackName }) => {
+    const stack = findStack(world.engine, place, stackName);
+    return stack && findMoveObstacle(tx.worlds, world, stack) === undefined;
+  });
+}
+
+/** Existing stacks keep their runtime, unless it was a fallback. All others share one choice. */
 export async function selectRuntime(
   context: DeployContext,
   targets: readonly StackTarget[],
@@ -70,18 +92,21 @@ export async function selectRuntime(
   if (importRuntime !== undefined)
     return { kind: importRuntime, why: 'it has the resources to import' };
   const kinds = targets.map(({ place, stackName }) => tx.findSession(place, stackName)?.world.kind);
-  const fresh = planned.filter((_, index) => kinds[index] === undefined);
+  const mayLeave = await mayLeaveSimulation(context, targets);
+  const fresh = planned.filter(
+    (_, index) => kinds[index] === undefined || (mayLeave && kinds[index] === 'simulation'),
+  );
   const [kind] = kinds;
   if (fresh.length > 0 || kind === undefined) {
     // Docker could run a local image that ECS cannot pull.
     const profiles = targets.flatMap((target) => Object.entries(target.profiles ?? {}));
     const [missing] = profiles.find(([, { exists }]) => exists === false) ?? [];
     if (missing !== undefined && request.runtime === 'auto') {
-      return { kind: 'simulation', why: `image ${missing} is not in its registry` };
+      return fallBack(`image ${missing} is not in its registry`);
     }
     const [denied] = profiles.find(([, { deniesAnonymous }]) => deniesAnonymous) ?? [];
     if (denied !== undefined && request.runtime === 'auto') {
-      return { kind: 'simulation', why: `image ${denied} cannot be pulled without credentials` };
+      return fallBack(`image ${denied} cannot be pulled without credentials`);
     }
     const models = () =>
       fresh
@@ -94,14 +119,15 @@ export async function selectRuntime(
         !given && builds.length === 0 && isInventedImage(image, inputs),
     );
     if (invented !== undefined)
-      return { kind: 'simulation', why: `the image of ${invented.logicalId} is a placeholder` };
+      return fallBack(`the image of ${invented.logicalId} is a placeholder`);
     const images = Object.fromEntries(
       sources.flatMap(({ image, given }) => (image && given ? [[image, given]] : [])),
     );
     const buildable = sources.flatMap(({ image, builds }) => (builds.length > 0 && image) || []);
-    return chooseRuntime({ ...request, images }, models, tx.workspace.backends, [
+    const choice = await chooseRuntime({ ...request, images }, models, tx.workspace.backends, [
       ...new Set(buildable),
     ]);
+    return mayLeave ? { ...choice, movesStacks: true } : choice;
   }
   const all = targets.length === 1 ? `stack ${targets[0]?.stackName} was` : 'the stacks were';
   const why =

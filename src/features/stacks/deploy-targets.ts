@@ -20,7 +20,7 @@ import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { RuntimeKind } from '../../runtime/world/index.ts';
 import { listRootStacks } from '../../runtime/world/index.ts';
 import { createChangeSets } from './change-sets.ts';
-import { refuseSimulatedTest } from './deploy-options.ts';
+import { findContainerOption, refuseSimulation } from './deploy-options.ts';
 import { confirmRuntime } from './deploy-runtime.ts';
 import type { NeededStacks } from './docker/add-stacks.ts';
 import type { PlannedDeployment } from './plan-deployment.ts';
@@ -62,6 +62,7 @@ export async function deployTargets(
       request.runtime === 'docker' ? undefined : await planDeployment(context, requested, runner);
 
     // 2. Add the stacks that Docker needs.
+    const simulated = planned;
     if (planned === undefined || leavesSimulation(context, planned)) {
       const { addNeededStacks } = await import('./docker/add-stacks.ts');
       needed = await addNeededStacks(context, requested, project);
@@ -74,7 +75,11 @@ export async function deployTargets(
     if (inContainers.all.length === 0) return simulate(context, planned, choice.fallback, runner);
 
     // 3. Build the images, run the stacks, and test them.
-    const deployment = { context, planned, kind, inContainers, runner, missingImages };
+    const fallBack =
+      simulated && 'plan' in simulated && simulated.isFreeChoice && !findContainerOption(request)
+        ? (why: string) => simulateInstead(context, simulated, why, needed, runner)
+        : undefined;
+    const deployment = { context, planned, kind, inContainers, runner, missingImages, fallBack };
     const first = await buildAndRun(deployment, request.runtime === 'docker' && request.execute);
     const last = await retryWithNativeBuilds(deployment, first);
 
@@ -120,6 +125,8 @@ interface ContainerDeployment {
   readonly runner: OperationRunner;
   /** Receives the images that this machine cannot get. */
   readonly missingImages: MissingImage[];
+  /** Set if the stacks can be simulated instead. */
+  readonly fallBack: ((why: string) => Promise<Outcome>) | undefined;
 }
 
 interface BuiltRun {
@@ -142,13 +149,10 @@ async function buildAndRun(
   );
   const targets =
     kind === 'docker' && isOwnDeployment(context.request) && context.request.execute
-      ? await (await import('./setup/rehearse.ts')).markProvisionalStacks(
-          chosen,
-          containers.targets,
-        )
+      ? await (await import('./setup/rehearse.ts')).waiveFirstCreations(chosen, containers.targets)
       : containers.targets;
   const reports = startsServersEarly ? await checkImages(deployment, targets, sources) : [];
-  if (reports.length > 0) return concludeUnbuilt(context, kind, planned, { reports }, runner);
+  if (reports.length > 0) return concludeUnbuilt(deployment, { reports });
   const building = buildImages(context, kind, targets, builds, runner);
   const warmUp = async (): Promise<void> => {
     if (startsServersEarly && builds.length > 0)
@@ -161,7 +165,7 @@ async function buildAndRun(
   const meanwhile = [warmUp(), announce()];
   await Promise.allSettled([building, ...meanwhile]);
   const [built] = await Promise.all([building, ...meanwhile]);
-  if ('reports' in built) return concludeUnbuilt(context, kind, planned, built, runner);
+  if ('reports' in built) return concludeUnbuilt(deployment, built);
 
   const aborted = await resumePending(chosen, context.tx.session(kind), runner);
   if (aborted !== undefined) return aborted;
@@ -233,11 +237,14 @@ async function openProject(
   };
 }
 
-/** Whether new stacks go to Docker while the simulation has stacks that they may need. */
+/** Whether stacks go to Docker while the simulation has them, or stacks that they may need. */
 function leavesSimulation({ tx }: DeployContext, planned: PlannedDeployment | Outcome): boolean {
   if ('result' in planned || planned.choice.kind !== 'docker') return false;
   const isNew = planned.targets.every(({ place, stackName }) => !tx.findSession(place, stackName));
-  return isNew && tx.worlds.some((one) => !isRealTime(one) && listRootStacks(one).length > 0);
+  return (
+    planned.choice.movesStacks ??
+    (isNew && tx.worlds.some((one) => !isRealTime(one) && listRootStacks(one).length > 0))
+  );
 }
 
 async function simulate(
@@ -246,7 +253,7 @@ async function simulate(
   fallback: RuntimeChoice['fallback'],
   runner: OperationRunner,
 ): Promise<Outcome> {
-  refuseSimulatedTest(given.request);
+  refuseSimulation(given.request);
   const cannotRunContainers = fallback === 'build-unavailable' || choice.lacksServer === true;
   const lacksImage = fallback === 'image-unavailable';
   const context = { ...given, prediction, cannotRunContainers, lacksImage };
@@ -257,18 +264,24 @@ async function simulate(
   return { result: { ...result, runtime }, interrupted };
 }
 
-/** If only this machine cannot build an image, stacks that need no containers are simulated. */
-async function concludeUnbuilt(
+async function simulateInstead(
   context: DeployContext,
-  kind: RuntimeKind,
   planned: PlannedDeployment,
-  { reports, localProblem }: UnbuiltImages,
+  why: string,
+  needed: NeededStacks | undefined,
   runner: OperationRunner,
 ): Promise<Outcome> {
-  if (localProblem !== undefined && planned.isFreeChoice && !context.request.test) {
-    context.request.note?.(`runtime: simulation (${localProblem})`);
-    return simulate(context, planned, 'build-unavailable', runner);
-  }
+  needed?.cancelMove();
+  context.request.note?.(`runtime: simulation (${why})`, 'fallback');
+  return simulate(context, planned, 'build-unavailable', runner);
+}
+
+/** If only this machine cannot build an image, stacks that need no containers are simulated. */
+async function concludeUnbuilt(
+  { context, kind, planned, runner, fallBack }: ContainerDeployment,
+  { reports, localProblem }: UnbuiltImages,
+): Promise<Outcome> {
+  if (localProblem !== undefined && fallBack) return fallBack(localProblem);
   const worlds = context.tx.worlds.filter((world) => world.kind === kind);
   const own = { ...context, defaultRuntime: kind };
   const { interrupted } = runner;

@@ -212,10 +212,11 @@ function bufferNotes(request: ResolvedDeploy, runtimeReason?: string) {
       if (waiting === undefined) note?.(...message);
       else waiting.push(message);
     },
-    runtime({ kind, why }: RuntimeChoice) {
+    runtime({ kind, why, isFallback }: RuntimeChoice) {
       const isKnown = request.runtime === 'docker' || runsStage(request, 'skipped-stacks');
+      const usual = isFallback && 'fallback';
       if (runsStage(request, 'runtime-note'))
-        note?.(`runtime: ${kind} (${runtimeReason ?? why})`, isKnown ? 'detail' : undefined);
+        note?.(`runtime: ${kind} (${runtimeReason ?? why})`, isKnown ? 'detail' : usual);
       end();
     },
     end,

@@ -17,7 +17,12 @@ import {
   selectRuntime,
   validateRuntime,
 } from './deploy-runtime.ts';
-import { buildDeployResult, continuePastFailures, resumePending } from './run-plans.ts';
+import {
+  buildDeployResult,
+  continuePastFailures,
+  resumePending,
+  savesAwsStates,
+} from './run-plans.ts';
 import { seedAndPlan } from './seed-and-plan.ts';
 
 export interface PlannedDeployment {
@@ -53,6 +58,7 @@ export async function planDeployment(
     const aborted = await resumePending(context, session, runner);
     if (aborted !== undefined) return aborted;
   }
+  await reviseAwsVersions(context, requested);
   const importRuntime = inferRuntimeFromImports(context, requested);
   const planning = { ...context, defaultRuntime: importRuntime ?? context.defaultRuntime };
 
@@ -73,9 +79,24 @@ export async function planDeployment(
       ? { kind: 'docker', why: 'all images are available' }
       : await selectRuntime(context, targets, plan, importRuntime);
 
-  const isFreeChoice =
-    request.runtime === 'auto' && !importRuntime && sessions.length === 0 && !isMoving;
+  const isTied = choice.movesStacks ? live.length > 0 : sessions.length > 0;
+  const isFreeChoice = request.runtime === 'auto' && !importRuntime && !isTied && !isMoving;
   return { targets, plan, prediction, choice, isFreeChoice };
+}
+
+export async function reviseAwsVersions(
+  context: DeployContext,
+  targets: readonly StackTarget[],
+): Promise<void> {
+  const { predict, execute, assumeExisting } = context.request;
+  const hasSkipped = context.tx.worlds.some(({ settings }) =>
+    Object.values(settings).some(({ onAws }) => onAws?.isSkipped),
+  );
+  const predicts = hasSkipped && predict && execute;
+  if (!savesAwsStates(context) || !(predicts || assumeExisting === false)) return;
+  const versions = await import('./unearned-versions.ts');
+  if (assumeExisting === false) versions.withdrawAssumptions(context, targets);
+  if (predicts) await versions.runSkippedPredictions(context);
 }
 
 export async function reportRejection(

@@ -23,11 +23,7 @@ import { isOwnDeployment } from '../../deploy/pipeline/policy/first-creation.ts'
 import { describeUncheckedFacts } from '../../deploy/pipeline/unread-facts.ts';
 import type { StackPlan } from '../../deploy/planning/plan-deploy.ts';
 import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
-import {
-  findSavedSettings,
-  getSession,
-  resolveSettings,
-} from '../../deploy/planning/plan-stacks.ts';
+import { getSession, resolveSettings } from '../../deploy/planning/plan-stacks.ts';
 import { explainLateCheckFailures } from '../../deploy/prediction/late-check-failures.ts';
 import {
   addPredictions,
@@ -85,16 +81,16 @@ export async function runStacks(
   runner: OperationRunner,
 ): Promise<StackRun> {
   const { tx, request } = context;
-  // Only its prediction has the verdict of a provisional stack.
+  // Only its prediction has the verdict of a stack whose faults are waived.
   const isPredicted =
-    request.predict || targets.some((one) => resolveSettings(context, one).provisional);
+    request.predict || targets.some((one) => resolveSettings(context, one).onAws?.waived);
   const before = isPredicted ? forkTransaction(tx) : undefined;
   let after = tx;
   const beforeRemoval = (): void => {
     after = forkTransaction(tx);
   };
   const own = before ? { ...context, beforeRemoval } : context;
-  const marked = before ? await markUnpredicted(context, targets, planned) : targets;
+  const marked = await markUnpredicted(context, targets, planned, isPredicted);
   const test = await prepareTest(context, marked, runner);
   const applied = await applyStacks(own, marked, planned, runner, test?.onServing);
   await test?.finish();
@@ -103,24 +99,27 @@ export async function runStacks(
   return { targets, planned, before, after, done, blockers: listBlockers(applied) };
 }
 
-/** A command in containers can be killed before its prediction, which must not count as a success on AWS. */
+/** An operation does not count as a success on AWS until it is predicted. A command in containers can end before that. */
 async function markUnpredicted(
   context: DeployContext,
   targets: readonly StackTarget[],
   planned: readonly StackPlan[],
+  isPredicted: boolean,
 ): Promise<readonly StackTarget[]> {
   const worlds = targets.map((target) => getSession(context, target).world);
-  if (!savesAwsStates(context) || !worlds.some(isRealTime)) return targets;
+  if (!savesAwsStates(context) || (isPredicted && !worlds.some(isRealTime))) return targets;
   const { readAwsState } = await import('./aws-versions.ts');
   return targets.map((target, index) => {
-    if (planned[index]?.step === 'nothing') return target;
+    const isAhead = isPredicted && getAwsState(resolveSettings(context, target));
+    if (planned[index]?.step === 'nothing' || isAhead) return target;
     const { world } = getSession(context, target);
-    const onAws = readAwsState(world, findStack(world.engine, target.place, target.stackName));
-    return onAws ? { ...target, onAws } : target;
+    const stack = findStack(world.engine, target.place, target.stackName);
+    const state = target.onAws ?? readAwsState(world, stack);
+    return state ? { ...target, onAws: { ...state, isSkipped: true } } : target;
   });
 }
 
-function savesAwsStates({ request }: DeployContext): boolean {
+export function savesAwsStates({ request }: DeployContext): boolean {
   return isOwnDeployment(request) && !request.ephemeral;
 }
 
@@ -257,14 +256,9 @@ async function addPredictionsAndFixes(
   { after, targets, planned, done }: StackRun,
 ): Promise<readonly StackOutcome[]> {
   const realTime = done.find(({ world }) => isRealTime(world))?.world.kind;
-  const wasAhead = (outcome: StackOutcome): boolean => {
-    const target = targets.find(({ stackName }) => stackName === outcome.result.stackName);
-    const saved = target && findSavedSettings({ tx: before }, target);
-    return outcome.settings.provisional !== undefined || getAwsState(saved) !== undefined;
-  };
   // A stack can use another one that is ahead.
   const isAnyAhead =
-    done.some(wasAhead) ||
+    done.some(({ settings }) => getAwsState(settings)) ||
     before.worlds.some((world) =>
       listRootStacks(world).some(({ stackId }) => getAwsState(world.settings[stackId])),
     );
@@ -283,8 +277,7 @@ async function addPredictionsAndFixes(
   const expected =
     (versions ? undefined : context.prediction) ??
     (await predictDeploy(predicting, start, onAws, 'aws', versions ? [] : planned));
-  const predicted =
-    versions?.judgeOnAws(done, expected, wasAhead) ?? addPredictions(done, expected);
+  const predicted = versions?.judgeOnAws(done, expected) ?? addPredictions(done, expected);
   const explained = realTime ? predicted.map(explainLateCheckFailures) : predicted;
   if (savesAwsStates(context) && (realTime || versions || !explained.every(isStableEverywhere)))
     (await import('./aws-versions.ts')).saveAwsStates(

@@ -24,6 +24,8 @@ export interface CompileInputs extends Environment {
   readonly invent: boolean;
   /** Hashes a NoEcho value, so that its token changes whenever the value does. */
   digest?(parameter: string, value: string): string;
+  /** What `digest` depends on. */
+  readonly digestSalt?: string;
   /** Input values that are already placeholders. */
   readonly invented?: readonly string[];
   /** Where the supplied inputs come from. By default, they are `given`. */

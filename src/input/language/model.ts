@@ -30,6 +30,8 @@ export interface StackModel {
   readonly inventedAttributes?: { readonly [name: string]: string };
   /** Absent if the template reads no input, and in earlier releases. */
   readonly origins?: StackOrigins;
+  /** Salts the digests of NoEcho values in place of the stack ID, if the stack was created in place of another one. */
+  readonly digestSalt?: string;
   /** The template's text, for GetTemplate. Earlier releases did not store it. */
   readonly body?: { readonly original: string; readonly processed?: string };
 }

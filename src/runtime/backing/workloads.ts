@@ -16,7 +16,12 @@ import type {
   WorkloadOwner,
   WorkloadSpec,
 } from '../../aws/task-runtime/index.ts';
-import { toEnvironmentKey } from '../../base/common/index.ts';
+import {
+  type EnvironmentKey,
+  formatArn,
+  parseEnvironmentKey,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
 import type { SecretResolver, UnresolvedSecret } from '../containers/index.ts';
 import type { World } from '../world/index.ts';
 
@@ -114,6 +119,15 @@ export function createRevealer(
   spec: WorkloadSpec,
 ): (text: string) => string | undefined {
   return (text) => asText(values.reveal(getHolder(spec), text));
+}
+
+/** Like `createRevealer`, for a value that no task has. */
+export function createAccountRevealer(
+  values: SecretResolver,
+  env: EnvironmentKey,
+): (text: string) => string | undefined {
+  const holder = formatArn('ecs', parseEnvironmentKey(env), 'service/') as WorkloadOwner;
+  return (text) => asText(values.reveal(holder, text));
 }
 
 /** The owner only selects the account, which a task definition's ARN does as well. */

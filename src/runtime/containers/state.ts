@@ -169,6 +169,8 @@ export interface DataVolume {
   configuredImage?: string;
   /** A digest of the parameters that the server was last given. */
   parametersDigest?: string;
+  /** Identifies the template's text for the password that the server was last given. */
+  passwordDigest?: string;
   /** Set if the volume of a bucket or table has its data. The emulator can have newer data. */
   hasFile?: true;
   /** The names by which tasks have referred to the server. */

@@ -6,12 +6,21 @@ import type { Stack } from '../../cloudformation/engine/index.ts';
 import { getStackSettings } from './stacks.ts';
 import type { AwsState, StackSettings, World } from './world.ts';
 
-/** A provisional stack of release 0.11.0 has no state of its own. */
+/** Returns what AWS has instead of the version that runs here, if a prediction has shown that. */
 export function getAwsState({
   onAws,
-  provisional,
+  provisional: waived,
 }: Partial<StackSettings> = {}): AwsState | undefined {
-  return onAws ?? (provisional && {});
+  if (waived) return { ...onAws, waived };
+  return onAws?.isSkipped ? undefined : onAws;
+}
+
+/** Whether only the user's word says that AWS has created a stack. Release 0.12.0 shows that by what it waived. */
+export function isCreationAssumed({
+  isCreationAssumed: isAssumed,
+  existing = {},
+}: Partial<StackSettings> = {}): boolean {
+  return isAssumed ?? Object.keys(existing).length > 0;
 }
 
 /** Whether AWS would not have created a stack that exists here. */
@@ -22,10 +31,10 @@ export function isAbsentOnAws(settings: StackSettings | undefined): boolean {
 
 /** A resource that an update adds or replaces is new on AWS too, so only the stack's creation waives anything. */
 export function findAssumedResources(world: World, stack: Stack): AssumedResources | undefined {
-  const { existing: resources, provisional } = getStackSettings(world, stack) ?? {};
+  const settings = getStackSettings(world, stack);
+  const [resources, waived] = [settings?.existing, getAwsState(settings)?.waived];
   const waiver = { hasFaults: false, isCreationOnly: true } as const;
-  if (provisional)
-    return { ...waiver, resources: provisional, isDeploying: true, isProvisional: true };
+  if (waived) return { ...waiver, resources: waived, isDeploying: true, isAbsentOnAws: true };
   if (world.base !== undefined || resources === undefined) return world.base;
   const isDeploying =
     world.engine.stacks[stack.rootId ?? stack.stackId]?.operation?.kind === 'CREATE';

@@ -26,7 +26,12 @@ export {
   noteUpdateRead,
   waiveFault,
 } from './deployed-base.ts';
-export { findAssumedResources, getAwsState, isAbsentOnAws } from './existing-stacks.ts';
+export {
+  findAssumedResources,
+  getAwsState,
+  isAbsentOnAws,
+  isCreationAssumed,
+} from './existing-stacks.ts';
 export { bringStackBack, listRootStacks, resolveMoves, setStackAside } from './moved-stacks.ts';
 export {
   type AccountResource,

@@ -350,10 +350,14 @@ export interface StackSettings {
   readonly substitutions?: Substitutions;
   /** Set if the user has stated that the stack exists on AWS. It has the resources that AWS would not create today. */
   readonly existing?: AssumedResources['resources'];
-  /** Set while the stack runs in containers although AWS would not have created it. It has the same resources as `existing`. */
+  /** Set with `existing`, unless a prediction has shown that AWS would create the stack. */
+  readonly isCreationAssumed?: boolean;
+  /** Written by releases 0.11.0 and 0.12.0 in place of `onAws.waived`. */
   readonly provisional?: AssumedResources['resources'];
-  /** Set while AWS would not have completed the last creation or update. */
+  /** Set until a prediction shows that AWS would complete the last creation or update. */
   readonly onAws?: AwsState;
+  /** Set if the stack is simulated although the user has not chosen that. */
+  readonly isRuntimeOpen?: true;
   /** The imports of the project's stacks that a check does not simulate. */
   readonly importers?: readonly { readonly stackName: string; readonly exportName: string }[];
   readonly containers?: ContainerSettings;
@@ -381,6 +385,10 @@ export interface AwsState {
   };
   /** How the containers behaved when they last started, without their output. */
   readonly images?: Scenario['images'];
+  /** Set if nothing has predicted the version that runs here, so that AWS may have it after all. */
+  readonly isSkipped?: true;
+  /** Set if the stack runs in spite of the faults of its creation. It has the resources that AWS would not create. */
+  readonly waived?: AssumedResources['resources'];
 }
 
 /** What a stack was deployed from. Paths are relative to the state directory. */

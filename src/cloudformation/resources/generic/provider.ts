@@ -56,7 +56,8 @@ export interface GenericContext {
   listUsers?(identifier: string): readonly string[];
   /** See `ProviderContext`. */
   readonly hasFailedLocally?: (() => boolean) | undefined;
-  readonly isProvisional?: boolean | undefined;
+  /** See `AssumedResources`. */
+  readonly isAbsentOnAws?: boolean | undefined;
   readonly mayStandFor?: ResourceView['mayStandFor'];
 }
 
@@ -194,14 +195,14 @@ function update(facts: TypeFacts, context: GenericContext, request: HandlerReque
     const definition = getResourceDefinition(facts.typeName);
     const immutable = isForward ? (definition.immutable?.(before, desired) ?? []) : [];
     const createOnly = [...facts.createOnly, ...immutable];
-    const fixed = context.isProvisional
+    const fixed = context.isAbsentOnAws
       ? listIdentifyingProperties({ ...facts, createOnly })
       : createOnly;
     if (fixed.some((pointer) => isChanged(before, desired, pointer.split('/').slice(1)))) {
       return notUpdatable(facts.typeName, identifier);
     }
     const failure =
-      isForward && !context.isProvisional
+      isForward && !context.isAbsentOnAws
         ? definition.updateRule?.(before, desired, context.store)
         : undefined;
     if (failure !== undefined) return toFailedEvent(failure);

@@ -15,7 +15,8 @@ import { needsRecreation } from '../../../deploy/workspace/stored-parameters.ts'
 import type { Transaction } from '../../../deploy/workspace/transaction.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import type { World } from '../../../runtime/world/index.ts';
-import { getContainerSettings } from '../../../runtime/world/index.ts';
+import { type AwsState, getContainerSettings, resolveMoves } from '../../../runtime/world/index.ts';
+import { readAwsState } from '../aws-versions.ts';
 import { warnOfChangedStacks } from './changed-stacks.ts';
 import { followSavedStacks } from './followed-stacks.ts';
 import { beginMove, inheritSettings } from './move-stacks.ts';
@@ -24,6 +25,7 @@ import {
   listDefinitionStacks,
   listNeighbors,
   listStacksToMove,
+  surveyPlans,
 } from './needed-stacks.ts';
 import { addProjectStacks, gainsImport } from './project-stacks.ts';
 import { recoverPasswords } from './shared-passwords.ts';
@@ -31,6 +33,8 @@ import { recoverPasswords } from './shared-passwords.ts';
 export interface NeededStacks {
   /** Includes the requested stacks. */
   readonly targets: readonly StackTarget[];
+  /** Leaves the stacks in the simulation. None of them has started in Docker. */
+  cancelMove(): void;
   /** Completes or undoes the move from the simulation. */
   conclude(outcome: Outcome): Promise<Outcome>;
 }
@@ -51,11 +55,12 @@ export async function addNeededStacks(
   const moving: Stack[] = [];
   const own = requested.map((target) => {
     const stack = findStack(world.engine, target.place, target.stackName);
-    if (stack === undefined || request.runtime === 'auto' || request.remove || !request.execute)
-      return target;
+    if (stack === undefined || request.remove || !request.execute) return target;
     validateMove(tx, world, stack);
     moving.push(stack);
-    return restore(inheritSettings(target, world, stack, readProtection(request)), stack);
+    const onAws = readVersionToUpdate(context, world, stack, target);
+    const moved = restore(inheritSettings(target, world, stack, readProtection(request)), stack);
+    return onAws ? { ...moved, onAws } : moved;
   });
   const linked = project ? await addLinkedStacks(context, own, project) : own;
   const local = project?.local?.settings.needs[0] && (await import('./local-needs.ts'));
@@ -87,12 +92,33 @@ export async function addNeededStacks(
   const marked =
     project && searchesRepository ? built.map((one) => ({ ...one, searchesRepository })) : built;
   const targets = local ? local.bindLocalNeeds(context, marked, project?.local) : marked;
-  const finishMove = beginMove(context, [...needed, ...moving]);
+  let finishMove = beginMove(context, [...needed, ...moving]);
+  const cancelMove = (): void => {
+    resolveMoves(tx.worlds);
+    finishMove = undefined;
+  };
   const conclude = async (outcome: Outcome): Promise<Outcome> => {
     await finishMove?.(outcome);
     return stacks.length > own.length ? putFirst(outcome, requested) : outcome;
   };
-  return { targets, conclude };
+  return { targets, cancelMove, conclude };
+}
+
+/**
+ * On AWS, the change to a stack that a fallback has simulated is an update. Without a change, its
+ * creation is predicted again, because nobody has seen its containers.
+ */
+function readVersionToUpdate(
+  context: DeployContext,
+  world: World,
+  stack: Stack,
+  target: StackTarget,
+): AwsState | undefined {
+  if (!world.settings[stack.stackId]?.isRuntimeOpen) return undefined;
+  const [{ plan } = {}] = surveyPlans(context, [target]);
+  const isRepeat = plan?.step === 'nothing' && stack.status === 'CREATE_COMPLETE';
+  const state = isRepeat ? undefined : readAwsState(world, stack);
+  return state?.version && state;
 }
 
 /** A stack that runs without the Dockerfiles of the repository keeps its images. */

@@ -1,6 +1,6 @@
 // Deploys the edits of the saved stacks that a target needs, if `deploy` has added them.
 
-import { digestSecret, quoteShellWord } from '../../../base/common/index.ts';
+import { quoteShellWord } from '../../../base/common/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
 import { findStack, listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
 import {
@@ -14,8 +14,9 @@ import {
   getDeclarations,
   getDefault,
   getPreviousValues,
+  hasHiddenValue,
 } from '../../../deploy/workspace/stored-parameters.ts';
-import { hasDigest, listInventedValues } from '../../../input/language/index.ts';
+import { listInventedValues } from '../../../input/language/index.ts';
 import { getStackSettings, type World } from '../../../runtime/world/index.ts';
 import { listNeighbors, listTreeModels, surveyStacks, usesStacks } from './needed-stacks.ts';
 import { findSavedStack, renameSources } from './project-stacks.ts';
@@ -124,16 +125,13 @@ function describeKeptValues(
   { source, stack }: NeededStack,
   requested: LinkedTarget,
 ): readonly Finding[] {
-  const { stackName, stackId, model } = stack;
+  const { stackName, model } = stack;
   const declared = getDeclarations(source);
   const passwords = selectNoEchoValues(source, selectNoEchoValues(requested));
   const names = Object.entries(getPreviousValues(stack, declared)).flatMap(([name, saved]) => {
-    const { noEcho, value = '' } = model.parameters[name] ?? {};
     const password = passwords[name];
-    if (noEcho)
-      return password === undefined || hasDigest(value, digestSecret(stackId, name, password))
-        ? []
-        : name;
+    if (model.parameters[name]?.noEcho)
+      return password === undefined || hasHiddenValue(stack, name, password) ? [] : name;
     const wanted = source.parameters[name] ?? getDefault(declared, name);
     const isOpen =
       wanted === undefined || source.invented?.includes(wanted) || source.parameterSources?.[name];

@@ -9,6 +9,7 @@ import {
   applyPreviousValues,
   getDeclarations,
   getDefault,
+  getDigestSalt,
 } from '../../../deploy/workspace/stored-parameters.ts';
 import {
   forkTransaction,
@@ -26,6 +27,7 @@ import {
   setStackAside,
   type World,
 } from '../../../runtime/world/index.ts';
+import { isUpdateRefusal } from '../update-refusals.ts';
 import { listTreeModels, usesStacks } from './needed-stacks.ts';
 
 /** Gives a target what the simulated stack of the same name would keep in an update. */
@@ -51,6 +53,7 @@ export function inheritSettings(
       ...protection,
     },
     formerOutputs: outputs,
+    digestSalt: getDigestSalt(stack),
     ...(existing && { existsOnAws: true }),
     ...(listInventedValues(model).length > 0 && { invents: true }),
   };
@@ -58,7 +61,7 @@ export function inheritSettings(
 
 /**
  * Sets the simulated stacks aside. Call the returned function after the deployment. If one of them is
- * not complete in Docker then, the stacks that the deployment has created are deleted, and all return.
+ * not complete in Docker then, or AWS would refuse its update, the stacks that the deployment has created are deleted, and all return.
  */
 export function beginMove(
   context: DeployContext,
@@ -71,7 +74,14 @@ export function beginMove(
   request.note?.(`Moving ${names} from the simulation to Docker`);
   for (const stack of moving) setStackAside(tx.session('simulation').world, stack);
   return async ({ interrupted, result }) => {
-    if (!interrupted && moving.every((stack) => isInDocker(tx, stack)))
+    // Docker could not return to the version that AWS keeps.
+    const isRefused = result.stacks.some(
+      ({ stackName, onAws }) =>
+        onAws?.status?.startsWith('UPDATE_ROLLBACK') &&
+        moving.some((one) => one.stackName === stackName) &&
+        result.diagnosis.some(isUpdateRefusal),
+    );
+    if (!interrupted && !isRefused && moving.every((stack) => isInDocker(tx, stack)))
       return completeMoves(context);
     const docker = tx.worlds.find(({ kind }) => kind === 'docker');
     const created = docker ? listRootStacks(docker).filter((one) => !earlier.has(one)) : [];

@@ -5,10 +5,13 @@ import type { Stack } from '../../../cloudformation/engine/index.ts';
 import { toSavedTarget } from '../../../deploy/execution/other-stacks.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
+import {
+  getDeclarations,
+  getDigestSalt,
+  hasHiddenValue,
+} from '../../../deploy/workspace/stored-parameters.ts';
 import {
   appendDigest,
-  hasDigest,
   indexNoEchoValues,
   type NoEchoValues,
 } from '../../../input/language/index.ts';
@@ -31,11 +34,11 @@ export function selectNoEchoValues(
 }
 
 /** Returns the NoEcho parameters of a saved stack that have one of the values, as their digests show. */
-function recoverParameters({ model, stackId }: Stack, candidates: readonly string[]): Values {
+function recoverParameters(stack: Stack, candidates: readonly string[]): Values {
   return Object.fromEntries(
-    Object.entries(model.parameters).flatMap(([name, { noEcho, type, value }]) =>
+    Object.entries(stack.model.parameters).flatMap(([name, { noEcho, type }]) =>
       (noEcho && type === 'String' ? candidates : [])
-        .filter((one) => hasDigest(value, digestSecret(stackId, name, one)))
+        .filter((one) => hasHiddenValue(stack, name, one))
         .map((one) => [name, one]),
     ),
   );
@@ -46,7 +49,7 @@ function recoverHiddenValues(stack: Stack, candidates: readonly string[]): NoEch
   const values = Object.entries(recoverParameters(stack, candidates)).map(([name, value]) =>
     indexNoEchoValues(
       stack.stackName,
-      appendDigest(name, digestSecret(stack.stackId, name, value)),
+      appendDigest(name, digestSecret(getDigestSalt(stack), name, value)),
       value,
     ),
   );
@@ -56,7 +59,7 @@ function recoverHiddenValues(stack: Stack, candidates: readonly string[]): NoEch
 /** The NoEcho values of the saved stacks that a command can recover. */
 export interface SharedPasswords {
   readonly hidden: NoEchoValues;
-  /** Replaces the tokens in a stack that moves, whose digests would not fit its new ID. */
+  /** Gives a stack that moves the values that are known, and lets it invent its placeholders again. */
   restore(target: StackTarget, stack: Stack): StackTarget;
 }
 

@@ -71,8 +71,8 @@ function forkContext(context: DeployContext, options: Partial<ResolvedDeploy>): 
   };
 }
 
-/** Marks the new stacks that have a fault of a first creation, and those that a failure keeps AWS from reaching. */
-export async function markProvisionalStacks(
+/** Lets the new stacks run that have a fault of a first creation, and those that a failure keeps AWS from reaching. */
+export async function waiveFirstCreations(
   context: DeployContext,
   targets: readonly StackTarget[],
 ): Promise<readonly StackTarget[]> {
@@ -81,16 +81,13 @@ export async function markProvisionalStacks(
     const stack = findStack(engine, place, stackName);
     return stack === undefined || needsRecreation(stack);
   });
-  const mark = (isMarked: (target: StackTarget) => boolean): readonly StackTarget[] =>
-    targets.map((one) => (created.includes(one) ? { ...one, isProvisional: isMarked(one) } : one));
-  const unmarked = mark(() => false);
   const { invent, runtime, assumeExisting } = context.request;
   const mayMark = invent && runtime === 'docker' && !assumeExisting;
   const isAddition = ({ isAttached, isAdded }: LinkedTarget): boolean =>
     Boolean(isAttached && isAdded);
-  if (!created.some((one) => mayMark || isAddition(one))) return unmarked;
-  const predicted = await predictWithoutContainers(context, unmarked);
-  if (predicted === undefined) return unmarked;
+  if (!created.some((one) => mayMark || isAddition(one))) return targets;
+  const predicted = await predictWithoutContainers(context, targets);
+  if (predicted === undefined) return targets;
   const roots = predicted.results.filter(({ parent }) => parent === null);
   const faulty = predicted.findings
     .filter(isCreationError)
@@ -106,14 +103,15 @@ export async function markProvisionalStacks(
     context.request.note?.(
       `Stack ${broken.stackName} adds to what a service uses, but it has an error and is left out`,
     );
-    return markProvisionalStacks(
+    return waiveFirstCreations(
       context,
       targets.filter((one) => one !== broken),
     );
   }
-  if (!mayMark) return unmarked;
-  return mark(
-    ({ stackName }) =>
-      faulty.includes(stackName) || roots.every((one) => one.stackName !== stackName),
+  if (!mayMark) return targets;
+  const isStopped = ({ stackName }: StackTarget): boolean =>
+    faulty.includes(stackName) || roots.every((one) => one.stackName !== stackName);
+  return targets.map((one) =>
+    created.includes(one) && isStopped(one) ? { ...one, onAws: { waived: {} } } : one,
   );
 }

@@ -18,6 +18,7 @@ import {
   type ParameterContext,
   recordPlaceholder,
 } from '../placeholders/generate.ts';
+import { findComparedValue } from './compared-values.ts';
 import { findConstraintViolation, isInvalidNumber } from './constraints.ts';
 import type { ParameterDeclaration } from './declarations.ts';
 import { appendDigest, createNoEchoTokens, findToken } from './no-echo.ts';
@@ -78,7 +79,10 @@ function resolveParameter(
     return createParameter(createParameterPlaceholder(declaration, sources), declaration, sources);
   }
   const isDefault = !Object.hasOwn(parameters, declaration.name);
-  const text = invent && isDefault ? chooseDefault(input, declaration, sources) : input;
+  const text =
+    invent && isDefault
+      ? chooseDefault(input, declaration, sources)
+      : (findComparedValue(declaration.name, input, sources) ?? input);
   // A value that the parent stack hides or does not know yet cannot be validated.
   if (findToken(text) === undefined) checkConstraints(text, declaration, sources);
   const { element, fromSsm } = declaration.kind;

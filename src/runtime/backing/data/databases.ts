@@ -15,7 +15,7 @@ import { listAllStacks } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import type { WarmingService, WarmUp } from '../rehearsal.ts';
 import { listRehearsedStackIds, listRehearsedTasks } from '../rehearsal.ts';
-import { createRevealer } from '../workloads.ts';
+import { createAccountRevealer, createRevealer } from '../workloads.ts';
 import { mergeAccounts } from './account.ts';
 import {
   describeAccess,
@@ -85,7 +85,7 @@ export function createDatabaseService(context: BackingContext): WarmingService {
       const request = { key, server: { ...server, image: official }, image, credentials, names };
       const { address, whyTransient, rejected } = await launch(request, volume.name);
       volume.image = official;
-      volume.parametersDigest = digestParameters(server);
+      recordSettings(volume, server, credentials);
       if (image === configured && !isCache) volume.configuredImage = configured;
       const trust = server.tls === 'off' ? undefined : await ensureTrust();
       const isPublic = hasPublicAuthority(host, server);
@@ -168,8 +168,8 @@ export function createDatabaseService(context: BackingContext): WarmingService {
     await launch({ key, server, image, names }, volume.name);
   };
 
-  /** A change of a parameter group starts no task. */
-  const updateParameters = async (
+  /** A change of a parameter group or a password starts no task. */
+  const updateSettings = async (
     env: EnvironmentKey,
     key: string,
     volume: DataVolume,
@@ -177,10 +177,14 @@ export function createDatabaseService(context: BackingContext): WarmingService {
     const { server: running, image: official, name, resource } = volume;
     if (!running || !official) return;
     const server = describeServer(mergeAccounts(context, env).account.other, resource);
-    if (typeof server === 'string' || !server.parameters) return;
-    if (volume.parametersDigest === digestParameters(server) || !(await host.isRunning?.(key)))
-      return;
-    const credentials = { user: undefined, password: undefined, database: undefined };
+    if (typeof server === 'string') return;
+    const credentials =
+      volume.passwordDigest === digestPassword(server)
+        ? { user: undefined, password: undefined, database: undefined }
+        : resolveCredentials(server, createAccountRevealer(context.values, env));
+    const hasParameters = server.parameters && volume.parametersDigest !== digestParameters(server);
+    const hasPassword = credentials.password !== undefined;
+    if (!(hasParameters || hasPassword) || !(await host.isRunning?.(key))) return;
     const same = { ...server, image: official, port: running.port };
     const request = {
       key,
@@ -191,19 +195,19 @@ export function createDatabaseService(context: BackingContext): WarmingService {
     };
     try {
       const { rejected } = await launch(request, name, true);
-      volume.parametersDigest = digestParameters(server);
-      for (const text of describeOmittedParameters(name, server, rejected))
+      recordSettings(volume, server, credentials);
+      for (const text of hasParameters ? describeOmittedParameters(name, server, rejected) : [])
         context.progress.note?.(text);
     } catch (error) {
       if (!(error instanceof BackingError)) throw error;
-      context.progress.note?.(`${name} keeps its earlier parameters: ${error.message}`);
+      context.progress.note?.(`${name} keeps its earlier settings: ${error.message}`);
     }
   };
 
   return {
     async observe() {
       for (const { env, key, volume, status } of listVolumes(context))
-        if (status === 'in-stack') await updateParameters(env, key, volume);
+        if (status === 'in-stack') await updateSettings(env, key, volume);
     },
     async warmUp({ images, rehearsal }) {
       if (rehearsal === undefined) return;
@@ -255,6 +259,16 @@ function selectImage(
 
 function digestParameters({ parameters, omittedParameters, tls }: DataServer): string {
   return toBackingKey('parameters', JSON.stringify([parameters, omittedParameters, tls]));
+}
+
+/** The text is a reference or a NoEcho token, or else it is saved with the template. */
+function digestPassword({ password = '' }: DataServer): string {
+  return toBackingKey('password', password);
+}
+
+function recordSettings(volume: DataVolume, server: DataServer, { password }: Credentials): void {
+  volume.parametersDigest = digestParameters(server);
+  if (password !== undefined) volume.passwordDigest = digestPassword(server);
 }
 
 function resolveCredentials(

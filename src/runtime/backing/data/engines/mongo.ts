@@ -46,8 +46,12 @@ for (const until = Date.now() + 120000; isMoved || !run('admin', { isMaster: 1 }
     problem = error.message;
   }
 }
+const users = db.getSiblingDB('admin').getCollection('system.users');
+// A later command can lack the name, if that is a NoEcho value.
+const masters = users.distinct('user', { 'roles.role': 'root' });
+const user = login || (masters.length === 1 && masters[0]);
 if (user && pwd) {
-  const known = db.getSiblingDB('admin').getCollection('system.users').find({ user }).toArray().map((one) => one.db);
+  const known = users.find({ user }).toArray().map((one) => one.db);
   for (const name of known) run(name, { updateUser: user, pwd });
   for (const name of databases)
     if (!known.includes(name)) run(name, { createUser: user, pwd, roles: [{ role: 'root', db: 'admin' }] });
@@ -84,7 +88,7 @@ export const MONGO: Engine = {
   readyCommand: `${SHELL} --eval 'quit(0)' > /dev/null 2>&1`,
   configure({ hosts, port }, { user, password, database, loginDatabases = [] }) {
     const databases = [...new Set(['admin', database ?? 'admin', ...loginDatabases])];
-    const values = { host: `${hosts[0]}:${port}`, user, pwd: password, databases };
+    const values = { host: `${hosts[0]}:${port}`, login: user, pwd: password, databases };
     return {
       script: `umask 077
 folder=$(mktemp -d)
@@ -92,7 +96,7 @@ trap 'rm -rf "$folder"' EXIT
 printf %s "$SCRIPT" > "$folder/configure.js"
 ${SHELL} "$folder/configure.js"`,
       variables: {
-        SCRIPT: `const { host, user, pwd, databases } = ${JSON.stringify(values)};\n${CONFIGURE}`,
+        SCRIPT: `const { host, login, pwd, databases } = ${JSON.stringify(values)};\n${CONFIGURE}`,
       },
     };
   },

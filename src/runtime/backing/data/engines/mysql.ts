@@ -72,6 +72,7 @@ export const MYSQL: Engine = {
             `ALTER USER ${account} IDENTIFIED BY ${quoteMysql(password)}`,
             `GRANT ALL ON *.* TO ${account} WITH GRANT OPTION`,
           ]),
+      ...(user === undefined && password !== undefined ? changeMasterPassword(password) : []),
       ...(database === undefined
         ? []
         : [`CREATE DATABASE IF NOT EXISTS \`${database.replaceAll('`', '``')}\``]),
@@ -91,6 +92,17 @@ printf '%s\\n' "$SQL" | ${MYSQL_CLIENT} --binary-mode`,
     };
   },
 };
+
+/** A later command can lack the name, if that is a NoEcho value. On RDS, no other user can have the SUPER privilege. */
+function changeMasterPassword(password: string): readonly string[] {
+  const change = `CONCAT('ALTER USER ', QUOTE(MIN(User)), '@''%'' IDENTIFIED BY ', ${quoteMysql(quoteMysql(password))})`;
+  const masters = "mysql.user WHERE Host = '%' AND Super_priv = 'Y' AND Grant_priv = 'Y'";
+  return [
+    `SELECT IF(COUNT(*) = 1, ${change}, 'DO 0') INTO @change FROM ${masters}`,
+    'PREPARE change_password FROM @change',
+    'EXECUTE change_password',
+  ];
+}
 
 function formatValue(value = ''): string {
   return /^(\d+|true|false)$/i.test(value) ? value : quoteMysql(value);

@@ -12,6 +12,10 @@ const HBA_LOCAL = 'local all all trust\n';
 /** Roles that migrations written for RDS grant. */
 const RDS_ROLES = ['rds_superuser', 'rds_iam', 'rds_replication', 'rds_password'];
 
+/** A later command can lack the name, if that is a NoEcho value. No role with a login is older. */
+const MASTER_USER =
+  "SELECT rolname FROM pg_roles WHERE rolsuper AND rolcanlogin AND rolname <> 'rdsadmin' ORDER BY oid LIMIT 1";
+
 const CLIENT_SCRIPT = `export PGUSER="\${1:-rdsadmin}" PGDATABASE="\${2:-postgres}"
 shift 2
 exec "$@"`;
@@ -67,11 +71,11 @@ export const POSTGRES: Engine = {
       `SELECT format('CREATE ROLE %I', ${name}) WHERE ${name} NOT IN (SELECT rolname FROM pg_roles) \\gexec`;
     const statements = [
       ...RDS_ROLES.map((role) => createRole(`'${role}'`)),
-      ...(user === undefined || password === undefined
+      ...(user === undefined || password === undefined ? [] : [createRole(quotePostgres(user))]),
+      ...(password === undefined
         ? []
         : [
-            createRole(quotePostgres(user)),
-            `SELECT format('ALTER ROLE %I LOGIN SUPERUSER PASSWORD %L', ${quotePostgres(user)}, ${quotePostgres(password)}) \\gexec`,
+            `SELECT format('ALTER ROLE %I LOGIN SUPERUSER PASSWORD %L', name, ${quotePostgres(password)}) FROM (${user === undefined ? MASTER_USER : `SELECT ${quotePostgres(user)}::text`}) master (name) \\gexec`,
           ]),
       ...(user === undefined || database === undefined
         ? []
