@@ -1,5 +1,6 @@
 """Restores the snapshot when moto's server starts, and saves it when the server is asked to stop."""
 
+import io
 import json
 import os
 import re
@@ -12,6 +13,7 @@ from werkzeug.wsgi import get_input_stream
 
 import cognito
 import snapshot
+import written
 
 START_PATH = "/moto-api/overcast-cfn/start"
 STORE_ACTIONS = {
@@ -19,12 +21,14 @@ STORE_ACTIONS = {
     "/moto-api/overcast-cfn/stores/export": snapshot.export_store,
     "/moto-api/overcast-cfn/stores/import": snapshot.import_store,
     "/moto-api/overcast-cfn/stores/remove": snapshot.remove_store,
+    "/moto-api/overcast-cfn/private": written.note_private,
 }
 CREDENTIAL = re.compile(r"Credential=([^/]*)/\d+/[\w-]+/([\w-]+)/")
 READ = re.compile(r"(Batch|Transact)?(Get|List|Describe|Query|Scan|Receive)")
 DATA = "the objects and table items that changed after its last orderly stop"
-MESSAGES = "any queued messages"
-VALUES = "the secrets and parameters that the application had written"
+MESSAGES = "the messages that were queued after its last orderly stop"
+VALUES = "the secrets and parameters that the application had written after its last orderly stop"
+VALUE_WRITES = ["secretsmanager.PutSecretValue", "AmazonSSM.PutParameter"]
 RISKS = {"dynamodb": DATA, "s3": DATA, "sns": MESSAGES, "sqs": MESSAGES, "secretsmanager": VALUES, "ssm": VALUES}
 
 
@@ -56,11 +60,11 @@ class Persistence:
 
     def restore(self):
         try:
-            was_used, self.must_save = snapshot.restore()
+            was_used, self.must_save, values = snapshot.restore()
         except Exception as error:
             print(f"The data was not restored: {describe_failure(error)}", flush=True)
             os._exit(1)
-        self.start = {"wasUsed": was_used}
+        self.start = {"wasUsed": was_used, "values": values}
         self.phase = "serving"
 
     def stop(self):
@@ -73,7 +77,7 @@ class Persistence:
             self.changed.wait_for(lambda: self.writes == 0, timeout=5)
         try:
             with self.files:
-                snapshot.save(self.must_save or DATA in self.risks, self.risks & {VALUES})
+                snapshot.save(self.must_save or DATA in self.risks)
                 os._exit(0)
         except Exception as error:
             # The command that sent the signal looks for these words.
@@ -92,6 +96,13 @@ class Persistence:
         if method in ["GET", "HEAD", "OPTIONS"] or READ.match(operation) or key == os.environ["MOTO_ACCOUNT_ID"]:
             return None
         return RISKS.get(service)
+
+    def note_deployed_value(self, environ):
+        match = CREDENTIAL.search(environ.get("HTTP_AUTHORIZATION", ""))
+        if environ.get("HTTP_X_AMZ_TARGET") in VALUE_WRITES and match and match[1] == os.environ["MOTO_ACCOUNT_ID"]:
+            body = get_input_stream(environ).read()
+            environ["wsgi.input"] = io.BytesIO(body)
+            written.note_deployed(json.loads(body))
 
     def change_store(self, action, environ, start_response):
         try:
@@ -127,6 +138,7 @@ class Persistence:
             # A web page cannot send this method without the server's consent.
             if path in STORE_ACTIONS and environ["REQUEST_METHOD"] == "PUT":
                 return self.change_store(STORE_ACTIONS[path], environ, start_response)
+            self.note_deployed_value(environ)
             return self.application(environ, start_response)
         finally:
             with self.changed:

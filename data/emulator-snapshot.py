@@ -1,7 +1,7 @@
 """Keeps each bucket and table of moto's server in a file, from which a later server restores it.
 
 A file is a ZIP archive with `definition.json`, one line of `records.jsonl` for each object or item,
-and the body of each object. Secrets, parameters and messages are never written.
+and the body of each object. `written.py` saves messages, secrets and parameters.
 """
 
 import hashlib
@@ -13,10 +13,12 @@ import zipfile
 from pathlib import Path
 
 import replay
-from stores import KINDS, decode_value, encode_value, list_backends
+import written
+from stores import KINDS, decode_value, encode_value
 
 ROOT = Path("/overcast-cfn/data")
 STORES = ROOT / "stores"
+WRITTEN = ROOT / "written.json"
 # A store on its way to or from a volume of its own.
 TRANSFER = ROOT / "data.zip"
 # Lists what is lost if the server ends now.
@@ -133,17 +135,12 @@ def save_stores():
         shutil.rmtree(OLD_CURRENT.rename(OLD_PARTIAL))
 
 
-def list_messages():
-    for queue in [queue for backend in list_backends("sqs") for queue in list(backend.queues.values())]:
-        if count := len(queue._messages):
-            yield f"{count} message{'s' if count > 1 else ''} of queue {queue.name}"
-
-
-def save(has_changes, lost):
+def save(has_changes):
     if has_changes:
         save_stores()
+    lost = shorten(written.save(WRITTEN))
     uploads = shorten([name for store in list_stores() for name in store.list_unsaved()])
-    AT_RISK.write_text("".join(f"{text}\n" for text in [*lost, *uploads, *list_messages()]))
+    AT_RISK.write_text("".join(f"{text}\n" for text in [*lost, *uploads]))
 
 
 def keep_unrestored(path, failures):
@@ -154,7 +151,7 @@ def keep_unrestored(path, failures):
 
 
 def restore():
-    """Returns whether a server has used the directory before, and whether the next stop must save."""
+    """Returns whether a server has used the directory before, whether the next stop must save, and the values that are back."""
     was_used = AT_RISK.exists()
     for text in read_lines(AT_RISK):
         append_line(LOST, text)
@@ -167,10 +164,12 @@ def restore():
         OLD_COMPLETE.rename(OLD_CURRENT)
     results = [(OLD_CURRENT, replay.read_calls(OLD_CURRENT, explain))] if OLD_CURRENT.exists() else []
     results += [(path, read_store(path)) for path in sorted(STORES.glob("*.zip"))]
+    values, unrestored = written.restore(WRITTEN)
+    results.append((WRITTEN, unrestored))
     damaged = [(path, failures) for path, failures in results if failures]
     for path, failures in damaged:
         keep_unrestored(path, failures)
-    return was_used, bool(damaged)
+    return was_used, bool(damaged), values
 
 
 def take_losses():

@@ -113,6 +113,8 @@ const { status, error } = spawnSync(
       AWS_REGION: undefined,
       AWS_DEFAULT_REGION: undefined,
       AWS_CONFIG_FILE: resolve(directory, 'missing-aws-config'),
+      // The keys of the tests' certificate authorities are removed with this directory.
+      XDG_STATE_HOME: resolve(directory, 'state'),
       // Tests expect the commands of a POSIX shell on every platform.
       OVERCAST_CFN_SHELL: 'posix',
       // Tests expect the plain name in printed commands, however they start the CLI.

@@ -80,7 +80,7 @@ export async function recordStopped(recording: Recording): Promise<void> {
   for (const name of ['first', 'second'])
     await connectToEmulator(`AWS calls from containers go to ${url}`).write(name);
   await recording.run('stop');
-  rmSync(join(state, 'tls'), { recursive: true }); // It has a private key.
+  rmSync(join(state, 'tls'), { recursive: true }); // Before 0.13.0, it has a private key.
   await recording.saveState();
   recording.saveJson(
     'volumes.json',

@@ -251,6 +251,38 @@ ${buildService(hosts, 'Essential: true', resources)}`,
     await assertHidden(cli, output, ['first-pass-1', 'second-pass-2']);
   });
 
+  test('a server starts once its login is given, and a rollback restores its password', async (t) => {
+    const cli = createCli(t);
+    const write = (variables: Record<string, string>, program = KEEP_RUNNING) => {
+      const resources = `  Db: { Type: AWS::RDS::DBInstance, DeletionPolicy: Delete, Properties: { Engine: postgres, EngineVersion: '15',
+    DBInstanceClass: db.t3.micro, AllocatedStorage: '20', MasterUsername: keeper, MasterUserPassword: !Ref Password } }`;
+      const service = buildService(
+        { PGHOST: '!GetAtt Db.Endpoint.Address', ...variables },
+        'Essential: true',
+        resources,
+      );
+      cli.write(
+        'web.yml',
+        `Parameters: { Password: { Type: String, NoEcho: true } }${service.replace(KEEP_RUNNING, program)}`,
+      );
+    };
+    const deploy = 'deploy web.yml --runtime docker';
+    const first = '--parameter-overrides Password=first-pass-1';
+    const login = () =>
+      runInTask(cli, "PGPASSWORD=first-pass-1 psql -U keeper -Atc 'SELECT 1' postgres");
+    write({});
+    await succeed(cli, `deploy web.yml --runtime simulation ${first}`);
+    assert.match(await succeed(cli, deploy), /Db does not start/);
+    await succeed(cli, `${deploy} ${first}`);
+    assert.equal(await login(), '1');
+    write({ PGPASSWORD: '!Ref Password' });
+    await succeed(cli, `${deploy} ${first}`);
+    write({ PGPASSWORD: '!Ref Password' }, 'exit 1');
+    const { stdout } = await cli.run(`${deploy} --parameter-overrides Password=second-pass-2`);
+    assert.match(stdout, /UPDATE_ROLLBACK_COMPLETE/);
+    assert.equal(await login(), '1');
+  });
+
   test('Aurora MySQL of a simulated stack answers, and its data ends with that stack', async (t) => {
     const cli = createCli(t);
     cli.write('db.yml', AURORA);

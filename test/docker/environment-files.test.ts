@@ -162,7 +162,7 @@ test('a task of run gets the file, and a failed preStart quotes no part of a lon
   assert.doesNotMatch(JSON.stringify(failed.result.setup), /AWS_ACCESS_KEY_ID/);
 });
 
-test('no form of a secret is in any output, report or saved file, and a live key gets a warning first', async (t) => {
+test('no form of a secret is in any output, report or saved file, and a live key is withheld', async (t) => {
   const cli = createDockerCli(t);
   const parts = [
     'Zk3v9Qe7TxLw',
@@ -190,11 +190,8 @@ DB_NAME=ledger`;
     return { ...run, saved: [...reports, ...readState(cli.folder)] };
   };
   const sound = await deploy(`${print}; ${KEEP_RUNNING}`);
-  assert.match(
-    sound.stderr.split(/has started|is running/)[0],
-    /live key in PAYMENTS.*containers.app.environment/,
-  );
-  assert.match(sound.stdout, /warning\[LIVE-KEY\]/);
+  assert.match(sound.stdout, /warning\[VARIABLE-WITHHELD\].* PAYMENTS/);
+  assert.doesNotMatch((await cli.run('exec Web -- env')).stdout, /PAYMENTS/);
   const logs = await cli.run('logs Web');
   const ran = await cli.run(
     `run Web -- sh -c ${print.replaceAll(' ', '\t').replace("',=\t'", "',=\\040'")}`,
@@ -210,5 +207,5 @@ DB_NAME=ledger`;
 
   cli.write('overcast-cfn.yml', 'containers: { app: { environment: { PAYMENTS: test } } }');
   const { stdout, stderr } = await deploy(KEEP_RUNNING);
-  assert.doesNotMatch(stdout + stderr, /live key/);
+  assert.doesNotMatch(stdout + stderr, /VARIABLE-WITHHELD/);
 });

@@ -127,17 +127,20 @@ test('the next result names what the emulator has lost, and its volume has no se
   };
   const first = await resume();
   await first.write('kept');
-  await first.call('sqs', 'AmazonSQS.SendMessage', { QueueUrl: 'jobs', MessageBody: 'hidden' });
+  await first.call('sqs', 'AmazonSQS.SendMessage', { QueueUrl: 'jobs', MessageBody: 'queued' });
   await first.call('secretsmanager', 'secretsmanager.CreateSecret', {
     Name: 'key',
-    SecretString: 'hidden',
+    SecretString: 'written',
   });
   await cli.items('stop');
   assert.deepEqual(list(), []);
   const second = await resume();
-  assert.match(second.title, /lost the secrets and parameters .*; 1 message of queue jobs$/);
+  assert.equal(second.title, '');
   const emulator = list().find((name) => name.includes('-aws-')) ?? '';
-  assert.doesNotMatch(docker('exec', emulator, 'grep', '-r', '', '/overcast-cfn/data'), /hidden/);
+  assert.match(
+    docker('exec', emulator, 'cat', '/overcast-cfn/data/written.json'),
+    /queued.*written/,
+  );
   await second.write('unsaved');
   docker('kill', emulator);
   const third = await resume();

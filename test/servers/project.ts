@@ -157,7 +157,8 @@ export function toDatabase(Engine: string, EngineVersion: string, more: object =
 /** Returns an authority that has signed nothing here, as is true of Amazon's, and one of the public ones. */
 export async function createBundles(folder: string) {
   return {
-    amazon: (await loadAuthority(join(folder, 'other'))).certificate,
+    amazon: (await loadAuthority({ stateDir: join(folder, 'other'), isEphemeral: true }))
+      .certificate,
     system: rootCertificates[0],
   };
 }

@@ -36,9 +36,9 @@ function readStacks(directory) {
   return new Map(
     Object.values(stacks)
       .filter(({ deletedAtMs }) => deletedAtMs === null)
-      .map(({ stackName, place, model, operations }) => [
+      .map(({ stackName, place, operations }) => [
         `${stackName} ${place.region}`,
-        { ids: Object.keys(model.resources), operations: operations.length },
+        { operations: operations.length },
       ]),
   );
 }
@@ -80,12 +80,11 @@ for (const seed of listSeeds(Math.ceil(SEEDS / 5)))
       const source = sources.get(key);
       if (file && before.has(key) && source.file !== file) {
         assert.match(preface, /was deployed from .*The update is from/, context);
-        const lost = before.get(key).ids.filter((id) => !RESOURCES[file].includes(id));
         const isAccident =
           existsSync(join(directory, source.path)) &&
           name === 'template' &&
           !argv.includes('--stack-name');
-        assert.ok(!isAccident || lost.length < 2, context);
+        assert.ok(!isAccident, context);
       }
       sources.set(key, { file, path: paths[file] });
       return { code, stderr, context };

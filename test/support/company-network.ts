@@ -28,7 +28,7 @@ const HOSTS = ['localhost', 'aws.test', 'registry.test', 'token.test', 'storage.
 let certificates: ReturnType<typeof createCertificates> | undefined;
 
 async function createCertificates(t: TestContext) {
-  const authority = await loadAuthority(createTempDir(t));
+  const authority = await loadAuthority({ stateDir: createTempDir(t), isEphemeral: true });
   const { certificate: cert, key } = await issueCertificate(authority, HOSTS);
   return { ca: authority.certificate, cert, key };
 }

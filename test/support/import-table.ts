@@ -19,6 +19,7 @@ const PACKAGES: { readonly [name: string]: readonly string[] } = {
   zod: ['cli'],
   chokidar: ['cli'],
   mime: ['backing'],
+  '@secretlint': ['variables'],
   tlds: ['stacks', 'variables'],
   picomatch: ['cli'],
   'vscode-languageserver': ['cli'],

@@ -58,7 +58,10 @@ export async function startHttpsServer(
   respond: RequestListener = (_, response) => response.end(),
 ) {
   const directory = mkdtempSync(join(tmpdir(), 'overcast-cfn-probe-'));
-  const { certificate: cert, key } = await issueCertificate(await loadAuthority(directory), hosts);
+  const { certificate: cert, key } = await issueCertificate(
+    await loadAuthority({ stateDir: directory, isEphemeral: true }),
+    hosts,
+  );
   const server = createServer({ cert, key }, respond);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {

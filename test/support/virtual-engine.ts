@@ -11,7 +11,11 @@ import {
 } from '../../src/runtime/backends/containers/connection.ts';
 import { createContainerTraits } from '../../src/runtime/backends/containers/traits.ts';
 import { simulationBackend } from '../../src/runtime/backends/simulation/backend.ts';
-import type { ContainerDriver, ContainerTask } from '../../src/runtime/containers/index.ts';
+import {
+  type ContainerDriver,
+  type ContainerTask,
+  resolveContainerValues,
+} from '../../src/runtime/containers/index.ts';
 import { selectImage } from '../../src/runtime/containers/task-plan.ts';
 
 /** What one container does. The times are seconds from its start. */
@@ -28,6 +32,8 @@ export interface Run {
 export interface Container {
   readonly task: string;
   readonly image: string;
+  /** Its variables, as `NAME=value`, and its command. */
+  readonly inputs: readonly string[];
   readonly startedAtMs: number;
   readonly healthyAtMs: number;
   brokenAtMs: number;
@@ -62,7 +68,7 @@ export function createVirtualEngine(
   const passes = (one: Container) => clock.nowMs >= one.healthyAtMs && clock.nowMs < one.brokenAtMs;
 
   const open: Backend['open'] = (options) => {
-    const { emit } = createDriverContext(options);
+    const { emit, values } = createDriverContext(options);
     const find = ({ spec }: ContainerTask) => containers.findLast(({ task }) => task === spec.task);
     const connect = (env: Parameters<typeof emit>[0], { spec }: ContainerTask) => ({
       send: (event: object) => emit(env, { task: spec.task, ...event } as never),
@@ -132,8 +138,10 @@ export function createVirtualEngine(
         const bindings = [{ bindIP: '127.0.0.1', containerPort: 80, hostPort: 9, protocol: 'tcp' }];
         send({ type: 'container-started', container: effect.container, bindings });
         const [definition] = task.spec.containers;
-        if (definition?.name === effect.container)
-          follow(env, task, start(task, selectImage(task, definition).name));
+        if (definition?.name !== effect.container) return;
+        const { environment = [], command = [] } = resolveContainerValues(task, definition, values);
+        const { name } = selectImage(task, definition);
+        follow(env, task, start(task, name, [...environment, ...command]));
       } else if (effect.type === 'end') {
         const hadExited =
           one && one.exitAtMs <= nowMs && task.containers[app]?.status === 'running';
@@ -175,7 +183,7 @@ export function createVirtualEngine(
   let rounds = 0;
   let inbox: { readonly isEmpty: boolean } | undefined;
 
-  function start({ spec }: ContainerTask, image: string): Container {
+  function start({ spec }: ContainerTask, image: string, inputs: readonly string[]): Container {
     const position = containers.filter((one) => one.image === image).length;
     const {
       healthyAfter = 1,
@@ -188,6 +196,7 @@ export function createVirtualEngine(
     const container = {
       task: spec.task,
       image,
+      inputs,
       startedAtMs: clock.nowMs,
       healthyAtMs: after(healthyAfter),
       brokenAtMs: after(breaksAfter),

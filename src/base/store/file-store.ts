@@ -15,6 +15,7 @@ import {
   writeAtomically,
 } from './files.ts';
 import { type Journal, openJournal } from './journal.ts';
+import { moveOldKeys } from './keys.ts';
 import { acquireFileLock, type HeldLock, isHeld } from './lock.ts';
 import { migrateWorld, STANDALONE_FORMAT } from './migrations/index.ts';
 import { openObjectStore } from './object-store.ts';
@@ -124,6 +125,12 @@ export function openFileStore<W extends object>(dir: string): Store<W> {
       const lock = await acquireFileLock(dir, request).catch((error: unknown) => {
         throw translateFileError(dir, error);
       });
+      try {
+        access(() => moveOldKeys(dir));
+      } catch (error) {
+        lock.unlock();
+        throw error;
+      }
       held = lock;
       return () => {
         if (held === lock) held = undefined;

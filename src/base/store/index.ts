@@ -7,6 +7,7 @@ export { inspect } from './access-watch.ts';
 export { type ChangeTracker, formatCheckpoint, trackChanges } from './change-tracker.ts';
 export { openFileStore } from './file-store.ts';
 export type { Journal } from './journal.ts';
+export { hasOldKeys, locateKey, moveOldKeys, saveKey } from './keys.ts';
 export type { LockHolder, LockRequest, Unlock } from './lock.ts';
 export { createMemoryStore, forkMemoryStore } from './memory-store.ts';
 export type { ObjectHead, ObjectStore, StoredObject } from './object-store.ts';

@@ -1,7 +1,6 @@
-// Names the variables of environment files that containers did not get, and the live keys that they got.
+// Names the variables that containers did not get, and the live keys that those of release 0.12.0 still have.
 
 import type { Finding } from '../../base/findings/index.ts';
-import { describeLiveKeys } from '../../runtime/containers/state.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 
 /** Includes the services that a rollback has deleted. */
@@ -27,11 +26,15 @@ export function addOmittedVariableWarnings({
         const withheld: Finding = {
           ...common,
           code: 'VARIABLE-WITHHELD',
-          title: `Container ${container} does not get ${names.join(', ')} from its environment file`,
-          hint: `AWS keys and addresses outside the stacks could reach a live system. To pass a test value, or a value that is safe here, set it under containers.${key}.environment in overcast-cfn.yml.`,
+          title: `Container ${container} does not get ${names.join(', ')}, which could reach a live system`,
+          hint: `To pass a test value, or a value that is safe here, set it under containers.${key}.environment in overcast-cfn.yml, and use --runtime docker. A key of --secrets-file with the name of the variable passes it too.`,
         };
-        const [title, hint] = describeLiveKeys(container, liveKeys, key);
-        const live: Finding = { ...common, code: 'LIVE-KEY', title, hint };
+        const live: Finding = {
+          ...common,
+          code: 'LIVE-KEY',
+          title: `Container ${container} has a live key in ${liveKeys.join(', ')}, so it can change real data`,
+          hint: 'Run "overcast-cfn stop", and deploy again. A new task does not get the key.',
+        };
         return [...(names[0] ? [withheld] : []), ...(liveKeys[0] ? [live] : [])];
       }),
     ),

@@ -3,12 +3,12 @@
 import type { Finding } from '../../base/findings/index.ts';
 import { isSampleImage } from '../../input/images/index.ts';
 import type { TracedInput } from '../../input/language/index.ts';
-import { isSameImage, selectImage, type TaskPlan } from '../../runtime/containers/task-plan.ts';
+import { isSameImage, selectImage } from '../../runtime/containers/task-plan.ts';
 import { traceTaskImages } from '../../runtime/loop/task-images.ts';
 import type { World } from '../../runtime/world/index.ts';
 import type { OutdatedService } from './outdated-services.ts';
 
-const REASONS: Readonly<Record<keyof TaskPlan, string>> = {
+const REASONS: Readonly<Record<OutdatedService['changes'][number], string>> = {
   taskDefinition: 'its task definition has a new revision',
   images: 'an image has changed',
   platform: 'its platform has changed',
@@ -17,7 +17,8 @@ const REASONS: Readonly<Record<keyof TaskPlan, string>> = {
     'a value of --secrets-file has changed (ECS does not restart tasks for a changed secret)',
   preStartTasks: 'its preStart task has changed',
   volumes: 'its data is in another volume',
-  hasServers: 'it needs the AWS emulator',
+  liveValues: 'it has a value that could reach a live system',
+  hasServers: 'it needs the AWS emulator or a database that it lacks',
 };
 
 /** Completes a sentence after "because". */

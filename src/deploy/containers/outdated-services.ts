@@ -2,6 +2,7 @@
 
 import { type TaskDefinitionArn, toEnvironmentKey } from '../../base/common/index.ts';
 import { listPhysicalResources, type Stack } from '../../cloudformation/engine/index.ts';
+import { createResolver } from '../../runtime/backends/containers/resolver.ts';
 import {
   deriveSecretsDigest,
   digestGivenSecrets,
@@ -29,7 +30,7 @@ export interface OutdatedService extends StackService {
   /** Whether a forced deployment can start the new version. */
   readonly canForce: boolean;
   /** The parts of the plan that have changed. Empty if only its deployment is unfinished. */
-  readonly changes: readonly (keyof TaskPlan)[];
+  readonly changes: readonly (keyof TaskPlan | 'liveValues')[];
   /** Set if it has no tasks, and the user wants this many. */
   readonly scale?: number;
   /** Set if the plan has changed. */
@@ -43,16 +44,23 @@ export async function listOutdatedServices(
 ): Promise<readonly OutdatedService[]> {
   const key = toEnvironmentKey(root.place);
   if (world.docker[key] === undefined) return [];
-  const { lacksEmulator } = await import('../../runtime/backing/index.ts');
-  return compareServices(world, root, known, (task) => lacksEmulator(world, key, task));
+  const { lacksDatabase, lacksEmulator } = await import('../../runtime/backing/index.ts');
+  const { hasLiveValues } = await import('../../runtime/backends/containers/live-values.ts');
+  return compareServices(world, root, known, {
+    lacksServer: (task) =>
+      lacksEmulator(world, key, task) ||
+      (known !== undefined &&
+        lacksDatabase({ world, worlds: [], values: createResolver([world], known) }, key, task)),
+    hasLiveValues: (task) => known !== undefined && hasLiveValues({ worlds: [world], known }, task),
+  });
 }
 
-/** Like `listOutdatedServices`, but by default without the state of the servers. */
+/** Like `listOutdatedServices`, but by default without the state of the servers and the guard. */
 export function compareServices(
   world: World,
   root: Stack,
   known?: SensitiveValues,
-  lacksEmulator?: (task: ContainerTask) => boolean,
+  tests?: Readonly<Record<'lacksServer' | 'hasLiveValues', (task: ContainerTask) => boolean>>,
 ): readonly OutdatedService[] {
   const { soundVersions, tasks: live = {} } = world.docker[toEnvironmentKey(root.place)] ?? {};
   return listStackServices(world, root).flatMap((service): OutdatedService | [] => {
@@ -73,10 +81,11 @@ export function compareServices(
       return { ...service, canForce: true, changes: [] };
     for (const task of tasks) {
       const versions = listVersions(world, service, task, known);
-      const changes = listPlanChanges(
-        planTask(versions.running, !lacksEmulator?.(task)),
-        planTask(versions.latest),
-      );
+      const running = planTask(versions.running, !tests?.lacksServer(task));
+      const changes = [
+        ...listPlanChanges(running, planTask(versions.latest)),
+        ...(task.spec.task in live && tests?.hasLiveValues(task) ? (['liveValues'] as const) : []),
+      ];
       // Only an update gives a service of the ECS controller another revision.
       const canForce =
         canStart && (controller !== 'ECS' || changes.some((one) => one !== 'taskDefinition'));
@@ -105,7 +114,7 @@ function listVersions(
       ...task,
       secretsDigest: task.secretsDigest ?? deriveSecretsDigest(world, known, task),
     },
-    latest: { ...latest, secretsDigest: digestGivenSecrets(world, known, spec) },
+    latest: { ...latest, secretsDigest: digestGivenSecrets(world, known, task) },
   };
 }
 
@@ -141,7 +150,7 @@ export function adoptSecrets(
     const unknown = listLatestTasks(world, service).filter(
       (task) => (task.secretsDigest ?? deriveSecretsDigest(world, known, task)) === undefined,
     );
-    for (const task of unknown) task.secretsDigest = digestGivenSecrets(world, known, task.spec);
+    for (const task of unknown) task.secretsDigest = digestGivenSecrets(world, known, task);
     return unknown.some(({ secretsDigest }) => secretsDigest !== '')
       ? `The tasks of ${service.logicalId} have the current values of --secrets-file (an earlier release started them. To be certain, run "overcast-cfn stop" and deploy again)`
       : [];

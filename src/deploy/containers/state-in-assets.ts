@@ -1,8 +1,9 @@
-// Warns if the CDK copies the state directory, with the key of the local CA, into an image asset.
+// Warns if the CDK copies the state directory into an image asset.
 
 import { sep } from 'node:path';
 import type { Finding } from '../../base/findings/index.ts';
 import { existsSync, join, resolve } from '../../base/host/index.ts';
+import { hasOldKeys } from '../../base/store/index.ts';
 import type { DeployContext } from '../planning/plan-stacks.ts';
 import type { ResolvedDeploy } from '../requests/index.ts';
 import { toDisplayPath } from '../targets/display-path.ts';
@@ -11,14 +12,15 @@ import type { StackTarget } from '../targets/targets.ts';
 import { runTransaction } from '../workspace/transaction.ts';
 import type { Workspace } from '../workspace/workspace.ts';
 
-/** Lets the first synthesis show whether an asset copies the directory, while it has no key yet. */
+/** Lets the first synthesis show whether an asset copies the directory, and keeps the keys of an earlier release out of it. */
 export async function createStateBeforeSynthesis(
   workspace: Workspace,
   request: ResolvedDeploy,
 ): Promise<void> {
   const { stateDir } = workspace;
   const mayBuild = request.runtime !== 'simulation' && request.execute && !request.ephemeral;
-  if (mayBuild && stateDir !== '' && !existsSync(stateDir) && runsApp(request))
+  const isDue = stateDir !== '' && (existsSync(stateDir) ? hasOldKeys(stateDir) : mayBuild);
+  if (isDue && runsApp(request))
     await runTransaction(workspace, request, `deploy ${request.target}`, async () => undefined);
 }
 
@@ -44,7 +46,7 @@ export function listStateWarnings({ tx }: DeployContext, target: StackTarget): r
         title: `An image asset contains ${path}, so each deployment replaces its tasks`,
         where: null,
         evidence: [],
-        hint: `The directory can have the key of the local certificate authority, which "cdk deploy" could put in the image. Add this line to ${toDisplayPath(join(source, '.dockerignore'))}: ${path}`,
+        hint: `The directory has your templates and their values, which "cdk deploy" could put in the image. Add this line to ${toDisplayPath(join(source, '.dockerignore'))}: ${path}`,
       };
     }),
   );

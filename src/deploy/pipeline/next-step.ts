@@ -250,7 +250,8 @@ function formatCommand(
         !replaced.some(
           (flag) => arg === flag || arg.startsWith(`${flag}=`) || argv[index - 1] === flag,
         ),
-    );
+    )
+    .filter((arg) => !(arg.startsWith('--no-') && options.includes(arg.replace('no-', ''))));
   const words = ['overcast-cfn', ...kept, ...options, ...argv.slice(end)];
   return formatCommandLine(words.map(quoteShellWord).join(' '));
 }

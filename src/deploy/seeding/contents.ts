@@ -9,6 +9,13 @@ const AUTO_DELETE_PROPERTIES: { readonly [type: string]: string } = {
   'Custom::ECRAutoDeleteImages': 'RepositoryName',
 };
 
+/** Whether a custom resource of the stack empties a bucket or repository before it is deleted. */
+export function emptiesItself(stack: Stack, physicalId: string): boolean {
+  return listPhysicalResources(stack).some(
+    ({ type, properties }) => properties[AUTO_DELETE_PROPERTIES[type] ?? ''] === physicalId,
+  );
+}
+
 /** Whether the resource is listed under `not_empty` or has uploads, and nothing has emptied it. */
 export function hasContents(world: World, stack: Stack, logicalId: LogicalId): boolean {
   const listed = getStackSettings(world, stack)?.scenario?.world['not_empty'];

@@ -47,6 +47,7 @@ import { maskNoEcho } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { SkippedStack, StackResult } from '../../output/result/index.ts';
 import { listAllStacks } from '../../runtime/world/index.ts';
+import { protectObjects, reportKeptObjects } from './kept-objects.ts';
 import { runAndPredict } from './run-and-predict.ts';
 
 export async function runDelete(
@@ -99,13 +100,17 @@ async function deleteNamed(
   // A deletion ignores stabilizeTimeoutMs, and its prediction prints no notes.
   const { stabilizeTimeoutMs, ...options } = { ...request, hasManyStacks: stacks.length > 1 };
   const { note, ...quiet } = request;
-  const { outcomes, interrupted } = await runAndPredict(tx, options, {
+  const buckets = request.volumes
+    ? []
+    : targets.flatMap(({ stack, session }) => protectObjects(tx, stack, session.world));
+  const { outcomes: deleted, interrupted } = await runAndPredict(tx, options, {
     sessions: [...new Set(targets.map(({ session }) => session))],
     cancel: stacks,
     run: (runner) => deleteAll(tx, request, removals, runner),
     repeat: (forked, runner) =>
       deleteAll(forked, quiet, resolveTargets(forked, quiet, scenario), runner),
   });
+  const outcomes = deleted.map((one) => reportKeptObjects(one, buckets));
   const fixed = request.predict ? await addFixes(targets, outcomes) : outcomes;
   const reports = await completeFindings(fixed, {
     targets: [],

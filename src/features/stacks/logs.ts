@@ -50,14 +50,25 @@ export async function queryLogs(
   const engines = createEngines(workspace, options);
   await requireServer(engines, selection);
   const sources = listSources(selection, container);
-  const lines = (await Promise.all(sources.map((one) => readSource(engines, one, tail)))).flat();
+  const mask = await openMask(engines, sources).catch(ignoreUnavailable);
+  const read = await Promise.all(sources.map((one) => readSource(engines, one, tail)));
+  const lines = read.flat();
   if (selection.kind === 'stack') lines.sort((a, b) => a.atMs - b.atMs);
   const { subjects } = selection;
   if (subjects.length > 0 && !subjects.some(({ world }) => isRealTime(world))) {
     const { hint } = createSimulatedError('logs', 'the stack');
     options.note?.(`No container ran, because the stack is simulated. ${hint}`);
   }
-  return { items: lines.map(({ line }) => ({ ...line })) };
+  return { items: lines.map(({ line }) => ({ ...line, text: mask?.(line.text) ?? line.text })) };
+}
+
+/** A container can print the secret of any other one. */
+async function openMask(
+  engines: Engines,
+  sources: readonly LogSource[],
+): Promise<((text: string) => string) | undefined> {
+  const { world } = sources.find(({ isRunning }) => isRunning) ?? {};
+  return world && (await engines.open(world))?.openMask?.(world);
 }
 
 function validateTail(tail = 0): void {
@@ -150,6 +161,7 @@ export async function runFollowLogs(workspace: Workspace, request: FollowRequest
   let { tail } = request; // Applies to the output so far.
   while (selection !== undefined && !signal.aborted) {
     const sources = listSources(selection, container).filter(({ world }) => isRealTime(world));
+    const mask = await openMask(engines, sources);
     for (const source of sources.toSorted((a, b) => a.savedAtMs - b.savedAtMs)) {
       const { world, of, isRunning, saved } = source;
       const id = 'task' in of ? of.task : undefined;
@@ -158,7 +170,7 @@ export async function runFollowLogs(workspace: Workspace, request: FollowRequest
       const print = (text: string): void => {
         const latest = tasks.get(JSON.stringify(of));
         if (onPassedCheck && latest && isPassedCheck(text, latest)) onPassedCheck();
-        else onLine(toLine(source, text));
+        else onLine(toLine(source, mask?.(text) ?? text));
       };
       const access = await engines.open(world);
       const key = JSON.stringify(of);

@@ -96,6 +96,10 @@ export async function runStacks(
   await test?.finish();
   if (request.scale) noteUnusedScales(context, targets);
   const done = await finishStacks(own, applied, runner);
+  const hasRolledBack = ({ world, result }: StackOutcome): boolean =>
+    world.kind === 'docker' && result.status?.startsWith('UPDATE_ROLLBACK') === true;
+  if (done.some(hasRolledBack) && runner.lost === undefined && savesAwsStates(context))
+    await (await import('./docker/shared-passwords.ts')).restoreEarlierPasswords(context, runner);
   return { targets, planned, before, after, done, blockers: listBlockers(applied) };
 }
 

@@ -167,6 +167,8 @@ export interface TimedLine {
 /** Reaches the containers of tasks without changing the world. */
 export interface ContainerAccess {
   isServerRunning(key: string): Promise<boolean>;
+  /** Returns the mask for the secrets that the containers of the latest state have. */
+  openMask?(world: World): Promise<(text: string) => string>;
   /** Returns the last lines, or none if the container is gone. */
   readLog(of: ContainerReference, lines: number): Promise<readonly TimedLine[]>;
   /** Starts to stream the output unless it already does. Returns false if the container is gone. */

@@ -1,11 +1,13 @@
 /** Local replacements for what AWS provides to tasks that run in containers. */
 
 export { lacksEmulator } from './aws/service.ts';
+export { readStoredValues } from './aws/stored-values.ts';
 export { NO_EMULATOR } from './aws/variables.ts';
 export { mergeAccounts } from './data/account.ts';
 export { findServerAt, formatServerUrl } from './data/addresses.ts';
 export { canReceive, isStranded, STORE_KINDS } from './data/data-kinds.ts';
 export type { DataServer } from './data/data-server.ts';
+export { lacksDatabase } from './data/databases.ts';
 export { toClientCommand } from './data/engines/index.ts';
 export { listMailHosts } from './data/mail.ts';
 export { describeServer } from './data/servers.ts';

@@ -7,7 +7,12 @@ import {
 import { getIamSnapshot, listGrantedActions } from '../../aws/iam/index.ts';
 import type { ContainerDefinition, WorkloadSpec } from '../../aws/task-runtime/index.ts';
 import { EMULATED_SERVICES, type EnvironmentKey, extractName } from '../../base/common/index.ts';
-import type { BackingService, RequiredDependency } from '../containers/index.ts';
+import type {
+  BackingService,
+  ContainerTask,
+  RequiredDependency,
+  UnavailableDependency,
+} from '../containers/index.ts';
 import { createEcsContext } from '../world/index.ts';
 import type { BackingContext } from './context.ts';
 import { describeInventedSecrets } from './invented-secrets.ts';
@@ -35,10 +40,26 @@ export function createRequirementService(context: Dependencies): BackingService 
       ];
       const { assumed = [], unavailable = [] } = describeInventedSecrets(context, spec);
       const invented = listInventedValues(context.world, task);
-      return { required, assumed, unavailable: [...unavailable, ...invented] };
+      return {
+        required,
+        assumed,
+        unavailable: [...listWithheld(task), ...unavailable, ...invented],
+      };
     },
     listNeeded: () => [],
   };
+}
+
+function listWithheld({ local = {} }: ContainerTask): readonly UnavailableDependency[] {
+  return Object.entries(local).flatMap(([container, { withheld = [] }]) =>
+    withheld.map((name) => ({
+      container,
+      name: name.includes(' ') ? name : `the value of ${name}`,
+      reason: 'it is withheld, because it could reach a live system',
+      hint: 'Give it a test value in overcast-cfn.yml or with --secrets-file.',
+      placeholder: { kind: 'value', ...(!name.includes(' ') && { variable: name }) },
+    })),
+  );
 }
 
 /** A connection that also fails on AWS is the template's fault, whatever runs locally. */

@@ -101,7 +101,10 @@ export interface ConfiguredTask
   readonly assumed: readonly string[];
 }
 
-export type TaskConfigurer = (spec: WorkloadSpec, owner: ContainerStackOptions) => ConfiguredTask;
+export type TaskConfigurer = (
+  spec: WorkloadSpec,
+  owner: ContainerStackOptions,
+) => Pick<ContainerTask, 'spec' | 'isGuarded'> & Partial<ConfiguredTask>;
 
 export interface ByteSink {
   write(chunk: Uint8Array, done: (error?: Error | null) => void): unknown;

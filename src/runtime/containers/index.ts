@@ -61,6 +61,7 @@ export type {
   ContainerStepContext,
   DriverContext,
   OutputLine,
+  TaskConfigurer,
   TrackedTask,
 } from './context.ts';
 export {
@@ -112,7 +113,7 @@ export {
   type ServerVariable,
 } from './server-variables.ts';
 export { listStandIns, toStandIns } from './stand-ins.ts';
-export type { Crash, LocalSite, MissingValue, VersionProof } from './state.ts';
+export type { Crash, LocalContainer, LocalSite, MissingValue, VersionProof } from './state.ts';
 export {
   type AddressSetting,
   type ApplicationCall,
@@ -167,6 +168,7 @@ export {
 export type { AssumedValue } from './values.ts';
 export {
   type ContainerValues,
+  type GivenValues,
   type InventedValue,
   type ResolvedContainerValues,
   resolveContainerValues,

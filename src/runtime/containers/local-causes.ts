@@ -45,7 +45,10 @@ export function findMissingDependency(
 ): LocalProblem | undefined {
   const outputs = [logTail.join('\n'), containers?.[container]?.healthOutput || []].flat();
   const all = [containers?.[container]?.unknownHost ?? [], dependencies?.unavailable ?? []].flat();
-  const definition = spec?.containers.find(({ name }) => name === container);
+  const own = spec?.containers.find(({ name }) => name === container);
+  // On AWS, it has the variables that are withheld here.
+  const withheld = (local?.[container]?.withheld ?? []).map((name) => ({ name, value: '' }));
+  const definition = own && { ...own, environment: [...own.environment, ...withheld] };
   const isNamed = (one: UnavailableDependency) =>
     Number(
       isQuoted(one, logTail) ||

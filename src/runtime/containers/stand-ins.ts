@@ -32,8 +32,10 @@ export function recordStandIns(state: ContainerRuntimeState, task: ContainerTask
   });
   state.standIns = { ...state.standIns, [spec.owner]: all };
   const omitted = Object.entries(local ?? {}).flatMap(
-    ([container, { key, omittedVariables: names = [], liveKeys }]) =>
-      names[0] || liveKeys ? { container, key, names, ...(liveKeys && { liveKeys }) } : [],
+    ([container, { key, omittedVariables = [], withheld = [] }]) => {
+      const names = [...withheld, ...omittedVariables];
+      return names[0] ? { container, key, names } : [];
+    },
   );
   if (omitted.length > 0 || state.omittedVariables?.[spec.owner])
     state.omittedVariables = { ...state.omittedVariables, [spec.owner]: omitted };

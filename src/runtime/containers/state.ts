@@ -49,13 +49,13 @@ export interface ContainerRuntimeState extends ObservationState {
   interruptions?: { readonly [owner: string]: InterruptionStreak };
   /** What the latest task of each owner got in place of what it gets on AWS. */
   standIns?: { readonly [owner: string]: readonly TaskStandIn[] };
-  /** What the same tasks did not get from their environment files. */
+  /** What the same tasks did not get, because it could reach a live system. */
   omittedVariables?: {
     readonly [owner: string]: readonly {
       readonly container: string;
       readonly key: string;
       readonly names: readonly string[];
-      /** The variables with a live key that they did get. */
+      /** The variables with a live key that release 0.12.0 gave them. */
       readonly liveKeys?: readonly string[];
     }[];
   };
@@ -179,6 +179,8 @@ export interface DataVolume {
   readonly claimedAtMs?: EpochMs;
   /** When the operation began that replaced or removed the resource. */
   droppedAtMs?: EpochMs;
+  /** Set for a bucket whose stack was deleted, although AWS refuses to delete a bucket that has objects. */
+  keepsObjects?: true;
   /** The resource has left its stack, and the user has been told that its data remains. */
   isKept?: true;
   /** The key that its resource's identity gives, if that is not its own. Null if no resource may use it. */
@@ -336,6 +338,8 @@ export interface ContainerTask {
   awsCalls?: readonly ApplicationCall[];
   /** The AWS services that it called with a made-up access key, and so not with its role. */
   servicesWithOwnKey?: readonly string[];
+  /** Set if its values were checked for live systems. Releases before 0.13.0 checked only environment files. */
+  readonly isGuarded?: true;
   /** Set when an `awsvpc` task has been prepared in Docker. */
   address?: TaskAddress;
 }
@@ -348,7 +352,9 @@ export interface LocalContainer {
   readonly addressSettings?: readonly AddressSetting[];
   /** The variables of its environment files that could reach a live system. */
   readonly omittedVariables?: readonly string[];
-  /** Those that it gets, although they have a vendor's live key. */
+  /** Its other variables that could, and its command. */
+  readonly withheld?: readonly string[];
+  /** The variables with a vendor's live key that release 0.12.0 gave it. */
   readonly liveKeys?: readonly string[];
   /** Set if a finding prints the entry that would help. `deploy` ends with one block instead. */
   readonly printsEntries?: true;
@@ -473,6 +479,8 @@ export interface UnavailableDependency {
   readonly isRemote?: true;
   /** Set for a server that would run here, but has not started. */
   readonly isUnstarted?: true;
+  /** The database or cache that starts once a command has its user and password. */
+  readonly awaitsLogin?: ResourceReference;
   /** The image of `serverImages` with which that server has never started. */
   readonly failedImage?: string;
   /** Set for an AWS service or resource. It explains only a crash that shows a call to AWS. */
@@ -709,16 +717,4 @@ export function isOmitted({ dependencies }: ContainerTask, container: string): b
 
 export function describeEmptyDatabase(container: string): string {
   return `Container ${container} needs a table, and its local database is empty`;
-}
-
-/** @param key - Selects the container in the configuration */
-export function describeLiveKeys(
-  container: string,
-  names: readonly string[],
-  key: string,
-): readonly [fact: string, hint: string] {
-  return [
-    `Container ${container} gets a live key in ${names.join(', ')} from its environment file, so it can change real data`,
-    `To replace it, set a test value under containers.${key}.environment in overcast-cfn.yml.`,
-  ];
 }

@@ -1,7 +1,6 @@
 import type { ContainerDefinition, WorkloadOwner } from '../../aws/task-runtime/index.ts';
 import type { EnvironmentKey, Redaction } from '../../base/common/index.ts';
 import { findUserCredentials, replaceCredentials } from '../../base/host/index.ts';
-import type { Variable } from '../variables/index.ts';
 import type { ContainerTask } from './state.ts';
 import { selectImage } from './task-plan.ts';
 
@@ -18,8 +17,12 @@ export interface SecretResolver {
   /** Replaces all placeholders in a string, or names one that cannot be resolved. */
   reveal(owner: WorkloadOwner | null, text: string): string | UnresolvedSecret;
   secret(owner: WorkloadOwner | null, valueFrom: string): string | UnresolvedSecret;
-  /** Masks the value that a running container got from an environment file. */
-  conceal?(variable: Variable): void;
+  /** Masks the secrets that a container has, in all that the command shows or saves. */
+  conceal?(task: ContainerTask, definition: ContainerDefinition, values: GivenValues): void;
+  /** @param masksAll - Also masks the long secrets, for output that is not diagnosed */
+  mask?(text: string, masksAll?: boolean): string;
+  /** Lists the values of `--secrets-file` and of NoEcho parameters that the command has. */
+  listGiven?(): readonly string[];
   /** The names and ARNs that `--secrets-file` has. */
   readonly givenKeys?: readonly string[];
   /** Lists the secrets and SSM parameters outside the stacks that are taken to exist. */
@@ -115,6 +118,8 @@ export function resolveContainerValues(
     }
   );
 }
+
+export type GivenValues = Pick<ContainerValues, 'environment' | 'entryPoint' | 'command'>;
 
 /** Container values with all secrets and placeholders resolved. */
 export interface ContainerValues {

@@ -29,7 +29,7 @@ export {
 export { findLocalImage, listLocalImages, type PullProgress } from './client/images.ts';
 export { readLogTail, streamOutput } from './client/output.ts';
 export { checkDockerAvailability } from './client/probe.ts';
-export type { DockerContext, JournalEntry } from './context.ts';
+export type { ContainerScope, DockerContext, JournalEntry } from './context.ts';
 export { createDockerDriver } from './driver.ts';
 export {
   findAbandonedObjects,
@@ -45,5 +45,4 @@ export { mayBeEmulatorCrash } from './tasks/emulation.ts';
 export { findHalt } from './tasks/halts.ts';
 export { killPreStartContainers } from './tasks/pre-start.ts';
 export { createExitEvent } from './tasks/stop.ts';
-export { openOutputMask, readTaskOutput } from './tasks/task-output.ts';
 export { listDockerVolumes, removeDockerVolume } from './volumes.ts';

@@ -1,6 +1,5 @@
 import type { TaskId } from '../../base/common/index.ts';
 import { LABEL, type TaskTracker, type TrackedTask, toContainerName } from '../containers/index.ts';
-import { listFileValues } from '../variables/index.ts';
 import { inspectContainer } from './client/containers.ts';
 import { watchContainers } from './client/events.ts';
 import type { DockerContext } from './context.ts';
@@ -55,11 +54,6 @@ export async function syncContainers(
     if (status !== 'running') continue;
     const name = toContainerName(context.home, tracked.task.spec.task, container);
     const inspected = await inspectContainer(context.daemon, name);
-    const { secrets = [] } =
-      tracked.task.spec.containers.find((one) => one.name === container) ?? {};
-    // A container of an earlier command can print a value that its source no longer has.
-    for (const one of listFileValues(secrets, inspected?.variables ?? []))
-      context.values.conceal?.(one);
     if (inspected?.isRunning === true) {
       emitHealth(context, tracked, container, inspected);
       continue;

@@ -11,8 +11,6 @@ export interface VariableClass {
   readonly isAwsLogin: boolean;
   /** Not empty for a secret: its value, and the parts that a program can take from it. */
   readonly secrets: readonly string[];
-  /** Whether it has a vendor's key that says that it is for the live system. */
-  readonly isLiveKey: boolean;
 }
 
 const AWS_SETTING =
@@ -22,19 +20,14 @@ const AWS_KEY =
 /** The keys and secrets of AWS services that sign no request. */
 const OTHER_KEY = /(^|_)(KMS|OBJECT|PARTITION|SORT|HASH|PRIMARY|ENCRYPTION|CLIENT|PUBLIC|WEBHOOK)_/;
 const ACCESS_KEY = /\bA[KS]IA[A-Z\d]{16}\b/;
-/** As in the keys of Stripe, Razorpay, Mollie, Stytch, Plaid and Braintree. */
-const LIVE_KEY =
-  /(?<![\w-])(?:[a-z]{2,4}_live_[\w-]{4}|(?:[a-z]{2,12}_){0,2}live_(?=[\w-]*[A-Z\d])[\w-]{16}|(?:secret|key|sk|access)-(?:live|production)-[\w-]{8}|access_token\$production\$)/;
 
 export function classifyVariable(name: string, value: string): VariableClass {
   const words = toWords(name);
   const text = value.trim().replace(/^(["'])(.*)\1$/, '$2');
   const isAwsKey = AWS_KEY.test(words) && !OTHER_KEY.test(words);
-  const isLiveKey = LIVE_KEY.test(text);
   return {
     hosts: listHosts(words, text),
     isAwsLogin: isAwsKey || AWS_SETTING.test(words) || ACCESS_KEY.test(text),
-    secrets: listSecretParts(isLiveKey ? 'secret' : name, value),
-    isLiveKey,
+    secrets: listSecretParts(name, value),
   };
 }

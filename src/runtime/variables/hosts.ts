@@ -88,6 +88,34 @@ export function listHosts(words: string, value: string): readonly string[] {
   return [...new Set(isOwnList ? hosts.filter(isDatabaseHost) : hosts)];
 }
 
+const DATA_SCHEME =
+  /^(jdbc:|r2dbc:)|sql|^(postg|maria|oracle|cockroach|mongo|redis|valkey|memcache|amqp|kafka|nats|mqtt|stomp|pulsar|cassandra|clickhouse|neo4j|bolt|sasl|plaintext)/i;
+const DATA_PORT = /^:(1433|1521|3306|5432|5671|5672|6379|9042|909[2-8]|11211|2701[7-9])(?!\d)/;
+const DATA_WORD =
+  /(^|_)(DB|PG|RDS|MQ|AMQP|NATS|MQTT|BOOTSTRAP)(_|$|HOST)|(?<!GRAPH)SQL|DATA_?(BASE|SOURCE)|POSTGRES|MARIA|ORACLE|MONGO|DOC(UMENT)?DB|CASSANDRA|REDIS|VALKEY|CACHE|BROKER|KAFKA|RABBIT|ELASTIC_?SEARCH|OPEN_?SEARCH/;
+/** Only these variables reach a database over HTTP. Another URL beside such a word is a website, as in `DB_ADMIN_URL`. */
+const HTTP_DATA_NAME =
+  /(^|_)(ELASTIC_?SEARCH|OPEN_?SEARCH|CLICKHOUSE|COUCH_?DB|INFLUX_?DB|DATABASE|DB)_(UR[LI]|HOST|ENDPOINT|NODE)S?$/;
+const LOGIN_FIELD = /(?<![a-z])(password|pwd|dbname|database|initial catalog)["']?\s{0,9}[=:]/i;
+const URL = /(?<![a-z\d+.:-])([a-z][a-z\d+.:-]{0,40}):\/\/[^\s"']+/gi;
+
+/** Lists those of the hosts that are a database, a cache or a broker, or to which a URL logs in. */
+export function listLiveHosts(words: string, value: string): readonly string[] {
+  const text = value.replaceAll('\\/', '/').toLowerCase();
+  const urls = [...text.matchAll(URL)];
+  const hasLogin = (url: string): boolean => url.replace(URL_LOGIN, '') !== url;
+  return listHosts(words, value).filter((host) => {
+    const own = urls.filter(([url]) => url.includes(host));
+    const after = text.slice(text.indexOf(host) + host.length);
+    if (isDatabaseHost(host) || DATA_PORT.test(after)) return true;
+    if (own.some(([url, scheme = '']) => DATA_SCHEME.test(scheme) || hasLogin(url))) return true;
+    if (own.some(([, scheme = '']) => /^(http|ws)s?$/.test(scheme)))
+      return HTTP_DATA_NAME.test(words);
+    const isNamed = DATA_WORD.test(words) && !SETTING_WORD.test(words) && !MAILBOX_WORD.test(words);
+    return isNamed || LOGIN_FIELD.test(text) || /jdbc:|@tcp\(/.test(text);
+  });
+}
+
 function isDatabaseHost(host: string): boolean {
   return AWS_HOST.test(host) && AWS_DATABASE.test(host);
 }

@@ -1,10 +1,13 @@
-// Classifies and masks the variables of environment files.
+// Classifies and masks the variables of containers.
 
 export { classifyVariable } from './classify.ts';
+export { listLiveHosts } from './hosts.ts';
 export {
+  createSecretMasks,
   createVariableMasks,
-  listFileValues,
   parseFileReference,
   type Variable,
   type VariableMasks,
 } from './mask.ts';
+export { toWords } from './secret-parts.ts';
+export { listVendorKeys } from './vendor-keys.ts';

@@ -1,4 +1,4 @@
-// Keeps the values of an environment file out of a container's output.
+// Keeps secrets and the values of an environment file out of a container's output.
 
 import { escapeRegExp, isDistinctive, MASK } from '../../base/common/index.ts';
 import { classifyVariable } from './classify.ts';
@@ -28,15 +28,13 @@ export function parseFileReference(
   return file && name ? { file, name } : undefined;
 }
 
-/** @param variables - Those of the container, as `NAME=value` */
-export function listFileValues(
-  secrets: readonly { readonly name: string; readonly valueFrom: string }[],
-  variables: readonly string[],
-): readonly Variable[] {
-  return secrets.flatMap(({ name, valueFrom }) => {
-    const value = variables.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
-    return value && parseFileReference(valueFrom) ? { name, value } : [];
-  });
+/** Masks the long secrets of a variable anywhere. A short one is masked only after the variable's name. */
+export function createSecretMasks(variable: Variable, secrets: readonly string[]): VariableMasks {
+  const pattern = secrets.includes(variable.value) && toAssignmentPattern(variable);
+  return {
+    values: [...new Set(secrets.filter(isDistinctive).flatMap(listEncodings))],
+    maskRest: (text) => (pattern ? text.replace(pattern, `$1${MASK}`) : text),
+  };
 }
 
 /** @param stated - What the templates say, which is no secret */

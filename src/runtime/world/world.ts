@@ -181,13 +181,17 @@ export interface EmulatorState {
   urls?: { readonly local: string; readonly remote: readonly string[] };
   /** What `--secrets-file` has given it. A later command without the file keeps these. */
   given?: readonly EmulatedResourceId[];
+  /** Set once a command has had values of `--secrets-file` or NoEcho parameters, which it can have stored. */
+  hasGivenValues?: true;
   /** Whether its container saves objects and table items when it is asked to stop. */
   savesData?: boolean;
   /** What it has lost since the last result. */
   lost?: string[];
   /** The host names in its certificate. */
   certified?: readonly string[];
-  /** Absent if version 0.9.0 issued that certificate, with the authority of databases. */
+  /** Identifies the authority that issued it. */
+  certifiedBy?: string;
+  /** Written by releases 0.10.0 to 0.12.0, and no longer read. */
   isPubliclyCertified?: true;
   /** Why it did not save its data when it was last asked to. */
   saveFailure?: string;

@@ -853,7 +853,7 @@ VARIABLE-WITHHELD: { reason: Only a container gets the variables of an environme
 
 STATE-IN-ASSET: { reason: Only a deployment in Docker builds an asset }
 
-LIVE-KEY: { reason: Only a container gets the variables of an environment file }
+LIVE-KEY: { reason: Only a container of an earlier release has a live key }
 
 PAGE-CALLS-AWS: { reason: The warning is about the files of a bucket in Docker }
 

@@ -42,7 +42,7 @@ const HISTORIES = [
   [
     'an update with --no-assume-existing',
     [{ assumeExisting: true }, { assumeExisting: false }],
-    false,
+    true,
   ],
 ] as const;
 

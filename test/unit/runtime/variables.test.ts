@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { maskValues } from '../../../src/base/common/index.ts';
 import { namesEmptyVariable } from '../../../src/runtime/containers/index.ts';
-import { classifyVariable, createVariableMasks } from '../../../src/runtime/variables/index.ts';
+import {
+  classifyVariable,
+  createVariableMasks,
+  listVendorKeys,
+} from '../../../src/runtime/variables/index.ts';
 import { createChooser } from '../../support/generated-project.ts';
 import { forEachSeed } from '../../support/seeds.ts';
 import { assertCpuTimeBelow } from '../../support/time-limits.ts';
@@ -37,11 +41,11 @@ function mask(line: string, file: Record<string, string>, stated = ''): string {
 
 function classify(line: string): string {
   const [name, ...value] = line.split('=');
-  const { hosts, isAwsLogin, secrets, isLiveKey } = classifyVariable(name, value.join('='));
+  const { hosts, isAwsLogin, secrets } = classifyVariable(name, value.join('='));
   const kinds = [
     hosts[0] && 'address',
     isAwsLogin ? 'login' : secrets[0] && 'secret',
-    isLiveKey && 'live',
+    listVendorKeys(value.join('='))[0] && 'live',
   ];
   return kinds.filter(Boolean).join(' ') || 'setting';
 }

@@ -3,6 +3,7 @@
 import { digestSecret, getMember } from '../../../base/common/index.ts';
 import type { Stack } from '../../../cloudformation/engine/index.ts';
 import { toSavedTarget } from '../../../deploy/execution/other-stacks.ts';
+import type { OperationRunner } from '../../../deploy/execution/run-operation.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import {
@@ -15,6 +16,7 @@ import {
   indexNoEchoValues,
   type NoEchoValues,
 } from '../../../input/language/index.ts';
+import { getFoundSecrets } from '../../../runtime/backends/containers/container-secrets.ts';
 import { listAllStacks, listRootStacks } from '../../../runtime/world/index.ts';
 import { surveyStacks } from './needed-stacks.ts';
 
@@ -92,6 +94,20 @@ export function recoverPasswords(
       };
     },
   };
+}
+
+/** A rollback returns a database to its earlier password, which only the running containers still have. */
+export async function restoreEarlierPasswords(
+  { tx, known }: DeployContext,
+  runner: OperationRunner,
+): Promise<void> {
+  const session = tx.session('docker');
+  const found = [...getFoundSecrets(session.world)];
+  const recovered = listAllStacks([session.world])
+    .filter(({ status }) => status.startsWith('UPDATE_ROLLBACK'))
+    .map((stack) => recoverHiddenValues(stack, found));
+  known.hidden = Object.assign({}, known.hidden, ...recovered);
+  await (await runner.connect(session)).flush?.();
 }
 
 /** A template gets the same placeholders each time. */

@@ -12,6 +12,7 @@ import {
   type StackService,
 } from '../../../deploy/outcomes/stack-services.ts';
 import { configureTask } from '../../../runtime/backends/containers/configure-task.ts';
+import { withholdLiveValues } from '../../../runtime/backends/containers/live-values.ts';
 import { createValueSource } from '../../../runtime/backends/containers/values.ts';
 import type { SensitiveValues } from '../../../runtime/backends/sensitive-values.ts';
 import {
@@ -62,16 +63,17 @@ export function listSetupContainers(
     .flatMap((root) => listWorkloads(world, root))
     .flatMap(({ spec: declared, ...owner }) => {
       const options = { stackName: owner.stack.stackName, publish: '', images: {} };
-      const task = configureTask(
-        { world, entries, values: real, settings: known.local },
-        declared,
-        options,
+      const configuration = { world, entries, values: real, settings: known.local };
+      const task = withholdLiveValues(
+        { worlds: [world, ...others], known },
+        configureTask(configuration, declared, options),
       );
       const { unavailable = [] } = describeInventedSecrets({ values }, task.spec);
       const invented = [...unavailable, ...listInventedValues(world, task)];
       return task.spec.containers.map((configured) => {
         const { name: container } = configured;
-        const { omittedVariables: omitted = [] } = task.local[container] ?? {};
+        const { omittedVariables = [], withheld = [] } = task.local[container] ?? {};
+        const omitted = [...omittedVariables, ...withheld.filter((name) => !name.includes(' '))];
         const definition = {
           ...configured,
           environment: [...configured.environment, ...omitted.map((name) => ({ name, value: '' }))],

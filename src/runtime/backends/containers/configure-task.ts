@@ -24,7 +24,6 @@ import {
   type SecretResolver,
   selectImage,
 } from '../../containers/index.ts';
-import { describeLiveKeys } from '../../containers/state.ts';
 import { classifyVariable } from '../../variables/index.ts';
 import { findServiceStack, findStackResource, type World } from '../../world/index.ts';
 import { listFileVariables, namesOutsideHost } from './environment-files.ts';
@@ -42,12 +41,10 @@ export interface TaskConfiguration {
   readonly listGiven?: GivenVariableReader;
   /** Receives the names of the variables that get a test value, and of those that do not. */
   note?(text: string): void;
-  /** Receives what the user must know before a container starts. */
-  warn?(text: string): void;
 }
 
 export function configureTask(
-  { world, entries, values, settings, printsEntries, listGiven, note, warn }: TaskConfiguration,
+  { world, entries, values, settings, printsEntries, listGiven, note }: TaskConfiguration,
   spec: WorkloadSpec,
   owner: ContainerStackOptions,
 ): ConfiguredTask {
@@ -84,12 +81,10 @@ export function configureTask(
     const { used, ...variables } = setTestValues(definition, { environment }, failsOnAws);
     const sentences = describeValues(name, { environment }, used);
     for (const text of sentences) note?.(text);
-    const { omitted, liveKeys, ...loaded } = addFileVariables({ world, values }, spec, {
+    const { omitted, ...loaded } = addFileVariables({ world, values }, spec, {
       ...definition,
       ...variables,
     });
-    if (liveKeys.length > 0)
-      warn?.(describeLiveKeys(name, liveKeys, found.at(-1) ?? name).join('. '));
     const written = found.flatMap((key) =>
       used.map((variable) => ({ key, variable, value: entries[key]?.environment?.[variable] })),
     );
@@ -102,7 +97,6 @@ export function configureTask(
         testVariables: used,
         ...(addressSettings.length > 0 && { addressSettings }),
         ...(omitted.length > 0 && { omittedVariables: omitted }),
-        ...(liveKeys.length > 0 && { liveKeys }),
         ...(printsEntries && { printsEntries }),
         ...(entry.preStart && { preStart: entry.preStart }),
         ...(preStartLine && { preStartLine }),
@@ -188,11 +182,11 @@ function addFileVariables(
   { world, values }: Pick<TaskConfiguration, 'world' | 'values'>,
   spec: WorkloadSpec,
   definition: ContainerDefinition,
-): ContainerDefinition & Readonly<Record<'omitted' | 'liveKeys', readonly string[]>> {
+): ContainerDefinition & { readonly omitted: readonly string[] } {
   const { environment, secrets, unread } = definition;
-  if (!unread.includes('environmentFiles')) return { ...definition, omitted: [], liveKeys: [] };
+  if (!unread.includes('environmentFiles')) return { ...definition, omitted: [] };
   const { variables, isComplete } = listFileVariables(world, spec, definition.name);
-  if (variables.length === 0) return { ...definition, omitted: [], liveKeys: [] };
+  if (variables.length === 0) return { ...definition, omitted: [] };
   const added = variables.filter(({ name }) =>
     [...environment, ...secrets].every((one) => one.name !== name),
   );
@@ -224,7 +218,6 @@ function addFileVariables(
       (field) => field !== 'environmentFiles' || !isComplete || omitted.length > 0,
     ),
     omitted,
-    liveKeys: passed.flatMap(({ name, isGiven, isLiveKey }) => (isLiveKey && !isGiven ? name : [])),
   };
 }
 

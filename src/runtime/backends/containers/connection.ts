@@ -5,7 +5,6 @@ import {
   assertDefined,
   type EnvironmentKey,
   getNextWakeMs,
-  type Note,
   reportWait,
   type ServiceArn,
   type TaskId,
@@ -23,6 +22,7 @@ import {
   resumeTasks,
   type StateIdentity,
   stepContainerRuntime,
+  type TaskConfigurer,
 } from '../../containers/index.ts';
 import type { ExternalEvent } from '../../loop/inbox.ts';
 import type { Controller } from '../../loop/loop.ts';
@@ -32,6 +32,7 @@ import { bindToWorld, createLoadBalancerContext, type World } from '../../world/
 import type { ConnectOptions, RuntimeConnection } from '../backend.ts';
 import { configureTask, type TaskConfiguration } from './configure-task.ts';
 import { createGivenVariableReader } from './given-values.ts';
+import { withholdLiveValues } from './live-values.ts';
 import { noteContainerSecrets } from './saved-output.ts';
 import { createTaskObserver } from './task-observer.ts';
 import { digestGivenSecrets, digestStackSecrets } from './task-secrets.ts';
@@ -92,11 +93,11 @@ export async function resumeWorld(
       driver,
       queued,
       () => removeUnneededBacking(options, () => driver.backing, parseOutage),
-      toTaskConfiguration(options),
+      createTaskConfigurer(options),
       (task) => {
         const preStartDigest = digestPreStartTasks(world, task, options.known.local);
         return {
-          secretsDigest: digestGivenSecrets(world, options.known, task.spec),
+          secretsDigest: digestGivenSecrets(world, options.known, task),
           stackSecretsDigest: digestStackSecrets(world, task.spec),
           ...(preStartDigest && { preStartDigest }),
         };
@@ -108,27 +109,34 @@ export async function resumeWorld(
   }
 }
 
-function toTaskConfiguration({ world, worlds, known, progress }: ConnectOptions) {
+function createTaskConfigurer({ world, worlds, known, progress }: ConnectOptions): TaskConfigurer {
   const { hidden, secrets, containers: entries } = known;
-  const values = createValueSource([world, ...worlds], { hidden, secrets });
   const noted = new Set<string>();
-  const note: Note = (text, kind) => {
-    if (!noted.has(text)) progress.note?.(text, kind);
-    noted.add(text);
+  const configuration: TaskConfiguration | undefined = entries && {
+    world,
+    entries,
+    values: createValueSource([world, ...worlds], { hidden, secrets }),
+    settings: known.local,
+    printsEntries: known.printsEntries,
+    listGiven: createGivenVariableReader(world, worlds, known),
+    note(text) {
+      if (!noted.has(text)) progress.note?.(text, 'setting');
+      noted.add(text);
+    },
   };
-  const listGiven = createGivenVariableReader(world, worlds, known);
-  return (
-    entries && {
-      world,
-      entries,
-      values,
-      settings: known.local,
-      printsEntries: known.printsEntries,
-      listGiven,
-      note: (text: string) => note(text, 'setting'),
-      warn: (text: string) => note(`warning: ${text}`),
-    }
-  );
+  return (spec, owner) => {
+    const task: ReturnType<TaskConfigurer> = withholdLiveValues(
+      { worlds: [world, ...worlds], known },
+      configuration ? configureTask(configuration, spec, owner) : { spec },
+    );
+    // The result names only the variables of services.
+    for (const [name, { withheld }] of spec.owner === null ? Object.entries(task.local ?? {}) : [])
+      if (withheld)
+        progress.note?.(
+          `Container ${name} does not get ${withheld.join(', ')}, which could reach a live system. To pass a value, use --secrets-file with a key of that name`,
+        );
+    return task;
+  };
 }
 
 export async function removeUnneededBacking(
@@ -161,7 +169,7 @@ export function createContainerConnection(
   driver: ContainerDriver,
   initial: readonly QueuedEffect[] = [],
   cleanUp?: () => Promise<void>,
-  configuration?: TaskConfiguration,
+  configure?: TaskConfigurer,
   digestInputs?: (
     task: ContainerTask,
   ) => Pick<ContainerTask, 'secretsDigest' | 'stackSecretsDigest' | 'preStartDigest'>,
@@ -203,10 +211,7 @@ export function createContainerConnection(
       const queue = (effect: Effect) => queued.push({ key, effect });
       const context = createStepContext(world, key, queue, addFailure);
       return {
-        runtime: createContainerRuntime(
-          context,
-          configuration && ((spec, owner) => configureTask(configuration, spec, owner)),
-        ),
+        runtime: createContainerRuntime(context, configure),
         // This machine acts as the load balancer, so security groups do not apply.
         balancing: createLoadBalancerContext(world, key, { probe: createContainerProbe(context) }),
         controller: {

@@ -144,16 +144,20 @@ export function namesOutsideHost(worlds: readonly World[], name: string, value: 
 
 function isOutside(worlds: readonly World[], hosts: readonly string[], value: string): boolean {
   if (hosts.length === 0) return false;
-  const indexes = worlds.flatMap((world) =>
-    (Object.keys(world.accounts) as EnvironmentKey[]).map((env) =>
-      indexEndpoints(createEcsContext(world, env)),
-    ),
-  );
   // The emulator has a bucket with dots in its name, and a queue with this URL.
   const isEmulated = listAllStacks(worlds).some(({ resources }) =>
     Object.values(resources).some(
       ({ type, physicalId }) => /^AWS::(S3|SQS|SNS|DynamoDB)::/.test(type) && physicalId === value,
     ),
   );
-  return !isEmulated && hosts.some((host) => indexes.every((index) => !index.has(host)));
+  return !isEmulated && hosts.some((host) => !isEndpoint(worlds, host));
+}
+
+/** Whether a resource of the stacks has this host name. */
+export function isEndpoint(worlds: readonly World[], host: string): boolean {
+  return worlds.some((world) =>
+    (Object.keys(world.accounts) as EnvironmentKey[]).some((env) =>
+      indexEndpoints(createEcsContext(world, env)).has(host),
+    ),
+  );
 }

@@ -23,7 +23,7 @@ import { parseFileReference } from '../../variables/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 import type { revealReferences } from './database-references.ts';
-import { concealFileVariable, readFileVariable } from './environment-files.ts';
+import { readFileVariable } from './environment-files.ts';
 import { notePassword } from './saved-output.ts';
 import { parseValueFrom, type SecretReference, toSecretReference } from './secret-reference.ts';
 
@@ -72,7 +72,6 @@ export function createResolver(
       });
       return unknown[0] === undefined ? revealed : { unknown: unknown[0] };
     },
-    conceal: (variable) => concealFileVariable(worlds, variable),
     secret(service, valueFrom) {
       const variable = parseFileReference(valueFrom);
       if (variable) {

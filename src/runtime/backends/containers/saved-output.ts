@@ -10,6 +10,7 @@ import {
   type JsonValue,
   mapStrings,
   maskOutput,
+  maskValues,
   mayNameSecret,
   memoizeWeakly,
   parseObject,
@@ -47,7 +48,7 @@ export function notePassword(worlds: readonly World[], password: string): void {
 
 const getVariableMasks = memoizeWeakly((_: World) => new Map<string, VariableMasks>());
 
-/** Notes a variable of an environment file that a container gets. */
+/** Notes a variable with a secret, or of an environment file, that a container has. */
 export function noteVariable(
   worlds: readonly World[],
   { name, value }: Variable,
@@ -100,9 +101,9 @@ function omitOutput(task: JsonObject, values: readonly string[]): JsonValue {
   });
 }
 
-/** Also masks the secrets that the stacks have generated, which a test can read from the emulator. */
-export function maskContainerOutput(lines: readonly string[], world: World): readonly string[] {
-  const stored = Object.values(world.accounts).flatMap(({ other }) =>
+/** Lists the passwords in the secrets of the stacks. */
+export function listStoredPasswords({ accounts }: World): readonly string[] {
+  const stored = Object.values(accounts).flatMap(({ other }) =>
     listResourcesOfType(other, 'AWS::SecretsManager::Secret').flatMap(
       ([arn]) => getSecretString(other, arn) ?? [],
     ),
@@ -112,22 +113,51 @@ export function maskContainerOutput(lines: readonly string[], world: World): rea
       mayNameSecret(key) ? String(value) : [],
     ),
   );
-  const values = [...listSecretValues(world), ...passwords.filter(isDistinctive)];
-  const masks = [...getVariableMasks(world).values()];
-  return lines.map((line) =>
-    masks.reduce((rest, one) => one.maskRest(rest), maskOutput(line, values)),
-  );
+  return passwords.filter(isDistinctive);
+}
+
+/** Also masks the secrets that the stacks have generated, which a test can read from the emulator. */
+export function maskContainerOutput(lines: readonly string[], world: World): readonly string[] {
+  const values = [...listSecretValues(world), ...listStoredPasswords(world)];
+  return lines.map((line) => maskRest(world, maskOutput(line, values)));
+}
+
+/**
+ * Masks the short secrets of all containers, because no later step can tell them from other words.
+ *
+ * @param masksAll - Also masks the long ones, for output that is not diagnosed
+ */
+export function maskPrinted(world: World, text: string, masksAll: boolean): string {
+  if (masksAll) return maskRest(world, maskValues(text, listSecretValues(world)));
+  // A short secret inside a long one must not keep a later step from finding the long one.
+  const nesting = [...getVariableMasks(world).values()]
+    .flatMap(({ values }) => values)
+    .filter((value) => text.includes(value) && maskRest(world, value) !== value);
+  return maskRest(world, maskValues(text, nesting));
+}
+
+function maskRest(world: World, text: string): string {
+  return [...getVariableMasks(world).values()].reduce((rest, one) => one.maskRest(rest), text);
 }
 
 function listSecretValues(world: World): readonly string[] {
-  const { hidden = {}, secrets = {} } = secretsOfWorlds.get(world) ?? {};
   return [
-    ...Object.values(hidden),
-    ...Object.values(secrets),
-    ...(passwordsOfWorlds.get(world) ?? []),
-    ...[...getVariableMasks(world).values()].flatMap(({ values }) => values),
-  ]
-    .flatMap((value) => [value, ...Object.values(parseObject(value) ?? {})])
+    ...listGivenValues(secretsOfWorlds.get(world) ?? { hidden: {}, secrets: {} }),
+    ...listParts([...(passwordsOfWorlds.get(world) ?? [])]),
+    ...listParts([...getVariableMasks(world).values()].flatMap(({ values }) => values)),
+  ];
+}
+
+export function listGivenValues({ hidden, secrets }: SensitiveValues): readonly string[] {
+  return listParts([...Object.values(hidden), ...Object.values(secrets)]);
+}
+
+function listParts(values: readonly string[]): readonly string[] {
+  return values
+    .flatMap((value) => [
+      value,
+      ...(value[0] === '{' ? Object.values(parseObject(value) ?? {}) : []),
+    ])
     .flatMap((value) => (typeof value === 'string' ? value.split('\n') : []))
     .filter(isDistinctive);
 }

@@ -1,7 +1,7 @@
 // Identifies the values that a task gets from `--secrets-file` and from the secrets of its stacks, without saving them.
 
 import type { WorkloadSpec } from '../../../aws/task-runtime/index.ts';
-import { digestSecret } from '../../../base/common/index.ts';
+import { asText, digestSecret, getOwnMember } from '../../../base/common/index.ts';
 import type { ContainerTask, SecretResolver } from '../../containers/index.ts';
 import { parseFileReference } from '../../variables/index.ts';
 import type { World } from '../../world/index.ts';
@@ -22,9 +22,16 @@ interface GivenSecret {
 export function digestGivenSecrets(
   world: World,
   known: SensitiveValues,
-  spec: WorkloadSpec,
+  { spec, local = {} }: Pick<ContainerTask, 'spec' | 'local'>,
 ): string {
-  const given = listGivenSecrets(world, known, spec);
+  // The file can supply a variable that was withheld.
+  const passed = Object.entries(local).flatMap(([container, { withheld = [] }]) =>
+    withheld.flatMap((variable) => {
+      const value = asText(getOwnMember(known.secrets, variable));
+      return value === undefined ? [] : { container, variable, value };
+    }),
+  );
+  const given = [...listGivenSecrets(world, known, spec), ...passed];
   return given.length === 0 ? '' : digestSecret(spec.owner ?? '', 'secrets', JSON.stringify(given));
 }
 

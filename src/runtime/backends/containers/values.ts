@@ -1,10 +1,13 @@
+import { assertDefined } from '../../../base/common/index.ts';
 import type { InventedValue, SecretResolver } from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 import { listAssumedValues } from './assumed-values.ts';
+import { concealContainerValues } from './container-secrets.ts';
 import { revealReferences } from './database-references.ts';
 import { inventSecret, toInvention } from './invented-secrets.ts';
 import { createResolver } from './resolver.ts';
+import { listGivenValues, maskPrinted } from './saved-output.ts';
 import { describeSecret } from './secret-reference.ts';
 
 /**
@@ -14,6 +17,20 @@ export function createValueSource(
   worlds: readonly World[],
   known: SensitiveValues,
 ): SecretResolver {
+  const source = createInventingResolver(worlds, known);
+  const world = assertDefined(worlds[0], 'the tasks have a world');
+  return {
+    ...source,
+    conceal(task, definition, values) {
+      const invented = [...(known.invented?.values() ?? [])].map(({ value }) => value);
+      concealContainerValues(worlds, task, definition, values, invented);
+    },
+    mask: (text, masksAll = false) => maskPrinted(world, text, masksAll),
+    listGiven: () => listGivenValues(known),
+  };
+}
+
+function createInventingResolver(worlds: readonly World[], known: SensitiveValues): SecretResolver {
   const { invented } = known;
   if (invented === undefined) return createResolver(worlds, known, revealReferences);
   const create = (report?: (name: string, value: string) => void) =>

@@ -17,6 +17,7 @@ import { removeAbandonedRuns } from './cleanup.ts';
 import { claimHome } from './copies.ts';
 import { createPreStartTasks } from './pre-start-tasks.ts';
 import { createPullReporter } from './pull-progress.ts';
+import { concealRunningSecrets } from './running-secrets.ts';
 
 export async function openDocker(options: ConnectOptions): Promise<RuntimeConnection> {
   const daemon = await connectToDaemon(process.env);
@@ -31,6 +32,7 @@ export async function openDocker(options: ConnectOptions): Promise<RuntimeConnec
       onPull: createPullReporter(options.progress),
     };
     const { home, values } = context;
+    await concealRunningSecrets(context, options.world, [options.world, ...options.worlds]);
     const journaled = readJournaledContainers(options);
     await removeAbandonedRuns(daemon, options.progress);
     await endPreStarts(context, options.world);

@@ -3,7 +3,6 @@ import {
   createDaemonUnavailableError,
   inspectContainer,
   isDaemonUnusable,
-  openOutputMask,
   parseDaemonError,
   readLogTail,
   runAttached,
@@ -13,7 +12,9 @@ import type { World } from '../../world/index.ts';
 import type { ContainerAccess, ContainerReference } from '../backend.ts';
 import { createStoppedError } from '../containers/errors.ts';
 import { parseTimedLine } from '../containers/log-lines.ts';
+import { maskPrinted } from '../containers/saved-output.ts';
 import { readHome } from './copies.ts';
+import { concealRunningSecrets } from './running-secrets.ts';
 import { withDaemon } from './with-daemon.ts';
 
 export async function openContainers(world: World, stateDir: string): Promise<ContainerAccess> {
@@ -35,24 +36,15 @@ export async function openContainers(world: World, stateDir: string): Promise<Co
   }
   const toName = (of: ContainerReference) =>
     'server' in of ? toBackingName(home, of.server) : toContainerName(home, of.task, of.container);
-  async function openMask(of: ContainerReference): Promise<(text: string) => string> {
-    if ('server' in of) return (text) => text;
-    const [task] = Object.values(world.docker).flatMap(({ tasks }) => tasks[of.task] ?? []);
-    const source = task && { daemon, dockerName: toName(of), task, container: of.container };
-    return source ? openOutputMask(source, true) : (text) => text;
-  }
   return {
     isServerRunning: async (server) =>
       (await call(() => inspectContainer(daemon, toName({ server }))))?.isRunning === true,
-    async readLog(of, lines) {
-      const read = async () => {
-        const mask = await openMask(of);
-        return (await readLogTail(daemon, toName(of), lines, true))
-          .map(parseTimedLine)
-          .map((line) => ({ ...line, text: mask(line.text) }));
-      };
-      return (await call(read)) ?? [];
+    async openMask(latest) {
+      await call(() => concealRunningSecrets({ daemon, home }, latest, [world, latest]));
+      return (text) => maskPrinted(world, text, true);
     },
+    readLog: async (of, lines) =>
+      (await call(() => readLogTail(daemon, toName(of), lines, true)))?.map(parseTimedLine) ?? [],
     async follow(of, onLine, signal, tail) {
       const exists = await call(async () => {
         // A restart policy creates a new container under the same name.
@@ -60,9 +52,7 @@ export async function openContainers(world: World, stateDir: string): Promise<Co
         if (followed.has(Id)) return true;
         followed.add(Id);
         const closing = AbortSignal.any([signal]); // a signal warns about more than ten listeners
-        const mask = await openMask(of);
-        const onMasked: typeof onLine = (line) => onLine(mask(line));
-        await streamOutput(daemon, Id, { fromStart: true, tail, closing, onLine: onMasked });
+        await streamOutput(daemon, Id, { fromStart: true, tail, closing, onLine });
         return true;
       });
       return exists === true;

@@ -8,12 +8,13 @@ import {
   inspectContainer,
   isDaemonUnusable,
   readLogTail,
-  readTaskOutput,
 } from '../../docker/index.ts';
 import type { World } from '../../world/index.ts';
 import type { RefreshOptions } from '../backend.ts';
 import { refreshTasks } from '../containers/refresh.ts';
+import { maskPrinted } from '../containers/saved-output.ts';
 import { readHome } from './copies.ts';
+import { concealRunningSecrets } from './running-secrets.ts';
 
 /** A command that only reads can show the saved state instead. */
 const REFRESH_TIMEOUT_MS = 5_000;
@@ -23,9 +24,14 @@ export function refreshContainers(world: World, options: RefreshOptions): Promis
     const daemon = await connectToDaemon(process.env, scaleTimeout(REFRESH_TIMEOUT_MS));
     let reading: ReturnType<typeof readHome> | undefined;
     const getHome = (): ReturnType<typeof readHome> => {
-      reading ??= readHome(daemon, world, options.stateDir);
+      reading ??= readHome(daemon, world, options.stateDir).then(async (home) => {
+        await concealRunningSecrets({ daemon, home }, world);
+        return home;
+      });
       return reading;
     };
+    // This copy of the world is only shown.
+    const values = { mask: (text: string): string => maskPrinted(world, text, true) };
     return {
       async findExits(task, running) {
         const home = await getHome();
@@ -35,16 +41,13 @@ export function refreshContainers(world: World, options: RefreshOptions): Promis
         const events = running.map(async (container) => {
           const name = toContainerName(home, task.spec.task, container);
           if ((await inspectContainer(daemon, name))?.isRunning === true) return [];
-          return [await createExitEvent({ daemon, home }, task, container)];
+          return [await createExitEvent({ daemon, home, values }, task, container)];
         });
         return (await Promise.all(events)).flat();
       },
       async readLog(id, container, lines) {
         const dockerName = toContainerName(await getHome(), id, container);
-        const [task] = Object.values(world.docker).flatMap(({ tasks }) => tasks[id] ?? []);
-        return task
-          ? readTaskOutput({ daemon, dockerName, task, container }, lines, true)
-          : readLogTail(daemon, dockerName, lines);
+        return (await readLogTail(daemon, dockerName, lines)).map(values.mask);
       },
       toUserError: (error) =>
         isDaemonUnusable(error) ? createDaemonUnavailableError(daemon.address, error) : error,

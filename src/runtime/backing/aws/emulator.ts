@@ -8,6 +8,7 @@ import { createEmulatorClient, type EmulatorAddress } from './client.ts';
 import { createMotoConnector, type EmulatorConnection } from './connect-moto.ts';
 import { listAssumedResources, listGivenResources } from './given-values.ts';
 import { readRequests } from './observer.ts';
+import { declarePrivateValues } from './persistence.ts';
 import {
   deleteObsoleteResources,
   type ReconcileContext,
@@ -120,6 +121,10 @@ export function createEmulator(context: BackingContext, state: EmulatorState): E
       state.urls = { local: address.local, remote: Object.values(toEndpointVariables(address)) };
       progress.note?.(`AWS calls from containers go to ${address.local}`, 'setting');
     }
+    const given = endpoint === undefined ? (context.values.listGiven?.() ?? []) : [];
+    if (given.length > 0) state.hasGivenValues = true;
+    if (given.length > 0 && state.savesData)
+      await declarePrivateValues(address.local, given, host.closing);
     const reconciling = { ...createContext(address), ...(stores && { stores }) };
     const failures = await reconcileResources(reconciling, listDesired());
     noteFailures(failures);

@@ -10,6 +10,7 @@ import {
 import type { EmulatorState } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import { getPublicAuthority } from '../data/launcher.ts';
+import { identifyAuthority } from '../data/start-server.ts';
 import { type EmulatorAddress, sendRequest } from './client.ts';
 import { buildObserverSettings, CERTIFICATE_PATH, hasObserver, hasTls } from './observer.ts';
 import { awaitRestoredData, DATA_PATH, SAVE_TIMEOUT_MS } from './persistence.ts';
@@ -72,10 +73,11 @@ export function describeMoto(
 
 /** A running container is kept with its data, whether or not it has the observer. */
 async function startServer(
-  { host, home, progress, world, worlds }: BackingContext,
+  context: BackingContext,
   state: EmulatorState,
   spec: BackingContainerSpec,
 ): Promise<EmulatorAddress> {
+  const { host, progress, world, worlds } = context;
   const { key, image } = spec;
   const container = await host.ensureContainer(spec);
   if (container.isNew) delete state.certified;
@@ -91,15 +93,16 @@ async function startServer(
   const isObserved = await hasObserver(local, host.closing);
   const found = { local, remote, address: container.address, isAlias: true, isObserved } as const;
   if (!isObserved || host.cluster || !(await hasTls(local, host.closing))) return found;
-  const authority = await getPublicAuthority(home);
+  const authority = await getPublicAuthority(context);
   const names = listCertificateHosts([...worlds, world]);
-  if (!state.isPubliclyCertified || names.some((name) => !state.certified?.includes(name))) {
+  const certifiedBy = identifyAuthority(authority);
+  if (state.certifiedBy !== certifiedBy || names.some((name) => !state.certified?.includes(name))) {
     const { certificate, key: privateKey } = await issueCertificate(authority, names);
     await container.write([
       { path: CERTIFICATE_PATH, content: certificate + authority.chain + privateKey },
     ]);
     state.certified = names;
-    state.isPubliclyCertified = true;
+    state.certifiedBy = certifiedBy;
   }
   return { ...found, authority: authority.certificate };
 }

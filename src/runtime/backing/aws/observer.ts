@@ -40,6 +40,7 @@ const SCRIPTS = [
   'snapshot',
   'stores',
   'replay',
+  'written',
 ];
 
 /** Returns the settings that run moto inside the observer, so that it outlives the command. */

@@ -20,6 +20,7 @@ export const SAVE_TIMEOUT_MS = 5 * MINUTE_MS;
 
 const START_PATH = '/moto-api/overcast-cfn/start';
 const STORES_PATH = '/moto-api/overcast-cfn/stores';
+const PRIVATE_PATH = '/moto-api/overcast-cfn/private';
 const [ACCEPTED, RESTORING] = [202, 503];
 const POLL_MS = 50;
 
@@ -39,8 +40,11 @@ export async function awaitRestoredData(
   if (state.savesData ? start === undefined : !isNew) return;
   delete state.certified;
   const created = Object.values(state.created);
-  // A restored bucket or table lacks the settings of its template.
-  for (const resource of created) delete resource.digest;
+  // A restored resource lacks the settings of its template, which must not overwrite what the application wrote.
+  const written = toArray(start?.['values']);
+  for (const resource of created)
+    if (!written.includes(`${resource.kind} ${resource.region} ${resource.name}`))
+      delete resource.digest;
   const lost = start?.['wasUsed']
     ? toArray(start['lost']).map(String)
     : created
@@ -50,6 +54,16 @@ export async function awaitRestoredData(
   // The bucket can be back at an earlier version of a file, which is then no change of the application.
   for (const { files = {} } of lost.some((one) => one.includes('objects')) ? created : [])
     for (const key of Object.keys(files)) Object.assign(files, { [key]: '' });
+}
+
+/** Names the values that the server must not save, even if the application writes them. It keeps them in memory. */
+export async function declarePrivateValues(
+  origin: string,
+  values: readonly string[],
+  closing: AbortSignal,
+): Promise<void> {
+  const request = { method: 'PUT', body: JSON.stringify({ values }) };
+  await sendRequest(`${origin}${PRIVATE_PATH}`, closing, request);
 }
 
 export function recordLosses(state: EmulatorState, lost: readonly string[]): void {

@@ -37,7 +37,7 @@ export interface StoreHolder {
 /** Whether the next release writes the store's data to its volume. */
 export function needsExport({ status, volume }: Store, isEnding: boolean): boolean {
   if (status === 'deleted') return false;
-  if (isEnding || status === 'dropped') return true;
+  if (isEnding || status === 'dropped' || status === 'not-empty') return true;
   return status === 'retained' && volume?.record.hasFile === undefined && volume !== undefined;
 }
 
@@ -71,7 +71,7 @@ function toStep({ volume, status }: Store): string {
 
 async function exportStore(holder: StoreHolder, store: Store, isReleased: boolean): Promise<void> {
   const { context } = holder;
-  const { entry, env, resource, status } = store;
+  const { entry, env, resource } = store;
   const { isEmpty } = await callStoreAction(holder, 'export', entry);
   if (isEmpty && store.volume === undefined) return;
   const { key, record } =
@@ -89,7 +89,7 @@ async function exportStore(holder: StoreHolder, store: Store, isReleased: boolea
     record.hasFile = true;
   }
   // A new resource of that name starts empty.
-  if (status === 'dropped' && record.resource.id === entry.name) record.assignedTo = null;
+  if (!isCurrent(store) && record.resource.id === entry.name) record.assignedTo = null;
   context.save();
 }
 

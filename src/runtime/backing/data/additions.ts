@@ -51,7 +51,7 @@ const VERIFIES_CERTIFICATE =
 export function describeUnavailable(
   { container, endpoint }: DataReference,
   reason: string,
-  details: Pick<UnavailableDependency, 'hint' | 'isUnstarted' | 'failedImage'> = {
+  details: Pick<UnavailableDependency, 'hint' | 'isUnstarted' | 'failedImage' | 'awaitsLogin'> = {
     hint: OTHER_RUNTIME_HINT,
   },
 ): TaskAdditions {

@@ -1,6 +1,6 @@
 import { type EcsContext, indexEndpoints } from '../../../aws/ecs/index.ts';
 import type { EnvironmentKey } from '../../../base/common/index.ts';
-import { assertDefined } from '../../../base/common/index.ts';
+import { assertDefined, SERVERS } from '../../../base/common/index.ts';
 import {
   BackingError,
   type ContainerTask,
@@ -43,10 +43,10 @@ import { claimVolume, findOwner, findVolumeKey, listVolumes, toDataKey } from '.
 
 /** Runs a server for each database and cache that a task refers to. */
 export function createDatabaseService(context: BackingContext): WarmingService {
-  const { home, host } = context;
+  const { host } = context;
   const launch = createServerLauncher(context);
   const ensureTrust = async () =>
-    host.cluster?.shareFiles(TRUST_VOLUME, listTrustFiles(await getAuthority(home))) ??
+    host.cluster?.shareFiles(TRUST_VOLUME, listTrustFiles(await getAuthority(context))) ??
     host.ensureVolume(TRUST_VOLUME);
 
   const provide = async (
@@ -70,11 +70,16 @@ export function createDatabaseService(context: BackingContext): WarmingService {
       }),
     };
     const isCache = reference.endpoint.kind === 'cache';
-    const needsPassword = !isCache || server.password !== undefined;
-    if (needsPassword && credentials.password === undefined && volume.image === undefined) {
+    if (!hasLogin(server, credentials) && volume.image === undefined) {
       const hint =
-        'Pass an external secret with --secrets-file. For a NoEcho parameter of another stack, pass the same value to a NoEcho parameter of this one.';
-      return describeUnavailable(reference, `the password of ${volume.name} is unknown`, { hint });
+        'Deploy again with its NoEcho parameters, or pass an external secret with --secrets-file. For a NoEcho parameter of another stack, pass the same value to a NoEcho parameter of this one.';
+      const part = credentials.password === undefined ? 'password' : 'user';
+      const reason = `the ${part} of ${volume.name} is unknown`;
+      context.progress.note?.(
+        `${volume.name} does not start, because ${reason}. ${hint}`,
+        'setting',
+      );
+      return describeUnavailable(reference, reason, { hint, awaitsLogin: server.resource });
     }
     const official = selectImage(reference.endpoint, server, volume);
     const configured = findConfiguredImage(context, official, volume);
@@ -102,7 +107,7 @@ export function createDatabaseService(context: BackingContext): WarmingService {
       const setup = listMissingSetup(listAllStacks(context.worlds), server);
       const access = describeAccess(task, reference, server, local, setup);
       if (trust === undefined || isCache) return access;
-      const { certificate } = await getAuthority(home);
+      const { certificate } = await getAuthority(context);
       return {
         ...access,
         ...(isProxy(reference)
@@ -233,6 +238,16 @@ export function createDatabaseService(context: BackingContext): WarmingService {
         ? {}
         : mergeTaskAdditions(await untilAborted(Promise.all(all), signal));
     },
+    finish() {
+      for (const { env, volume, status } of listVolumes(context)) {
+        if (status !== 'in-stack' || volume.passwordDigest === undefined) continue;
+        const server = describeServer(mergeAccounts(context, env).account.other, volume.resource);
+        if (typeof server === 'object' && volume.passwordDigest !== digestPassword(server))
+          context.progress.note?.(
+            `${volume.name} does not have the password of its stack yet. Pass that password to the next deploy`,
+          );
+      }
+    },
     // A server runs while a task uses it. A task that is still being prepared may use any.
     listNeeded: () =>
       Object.values(context.world.docker).flatMap(({ tasks, dataVolumes = {} }) =>
@@ -246,6 +261,26 @@ export function createDatabaseService(context: BackingContext): WarmingService {
         }),
       ),
   };
+}
+
+/** Whether a task has started without a server whose login this command has. */
+export function lacksDatabase(
+  context: Pick<BackingContext, 'world' | 'worlds' | 'values'>,
+  env: EnvironmentKey,
+  { spec, dependencies }: ContainerTask,
+): boolean {
+  return (dependencies?.unavailable ?? []).some(({ awaitsLogin }) => {
+    const server =
+      awaitsLogin && describeServer(mergeAccounts(context, env).account.other, awaitsLogin);
+    if (typeof server !== 'object') return false;
+    return hasLogin(server, resolveCredentials(server, createRevealer(context.values, spec)));
+  });
+}
+
+/** A cache needs none unless it has an auth token. */
+function hasLogin(server: DataServer, { user, password }: Credentials): boolean {
+  const needsPassword = SERVERS[server.engine].kind !== 'cache' || server.password !== undefined;
+  return (!needsPassword || password !== undefined) && (!server.user || user !== undefined);
 }
 
 /** The files of a database can be read only by the major version that wrote them. */

@@ -2,6 +2,7 @@
 
 import { memoizeWeakly, SERVERS } from '../../../base/common/index.ts';
 import {
+  type Authority,
   BackingError,
   type BackingHost,
   loadAuthority,
@@ -14,10 +15,26 @@ import { ENGINES } from './engines/index.ts';
 import { withLocalPort } from './local-port.ts';
 import { type ServerLaunch, type StartedServer, startServer } from './start-server.ts';
 
-export const getAuthority = memoizeWeakly(({ folder }: StateIdentity) => loadAuthority(folder));
-export const getPublicAuthority = memoizeWeakly(async (home: StateIdentity) =>
-  loadPublicAuthority(home.folder, await getAuthority(home)),
+type AuthorityContext = Pick<BackingContext, 'home' | 'isEphemeral'>;
+
+const getAuthorities = memoizeWeakly(
+  (_: StateIdentity): { root?: Promise<Authority>; public?: Promise<Authority> } => ({}),
 );
+
+export function getAuthority({ home, isEphemeral = false }: AuthorityContext): Promise<Authority> {
+  const loaded = getAuthorities(home);
+  loaded.root ??= loadAuthority({ stateDir: home.folder, isEphemeral });
+  return loaded.root;
+}
+
+export function getPublicAuthority(context: AuthorityContext): Promise<Authority> {
+  const { home, isEphemeral = false } = context;
+  const loaded = getAuthorities(home);
+  loaded.public ??= getAuthority(context).then((root) =>
+    loadPublicAuthority({ stateDir: home.folder, isEphemeral }, root),
+  );
+  return loaded.public;
+}
 
 /** A cluster has no emulator with TLS, and a new pod can lose the data, so the root signs its caches too. */
 export function hasPublicAuthority({ cluster }: BackingHost, { engine }: DataServer): boolean {
@@ -52,8 +69,8 @@ export function createServerLauncher(context: BackingContext) {
     const isPublic = hasPublicAuthority(host, request.server);
     return startServer(host, {
       ...request,
-      authority: await getAuthority(context.home),
-      ...(isPublic && { publicAuthority: await getPublicAuthority(context.home) }),
+      authority: await getAuthority(context),
+      ...(isPublic && { publicAuthority: await getPublicAuthority(context) }),
     });
   };
   return (

@@ -22,7 +22,7 @@ import type { BackingContext } from '../context.ts';
 import { SERVER_CERTIFICATE, SERVER_KEY, SERVER_PAIR, VOLUME_PATH } from './engines/engine.ts';
 import { createClusterError, getPublicAuthority } from './launcher.ts';
 import { withLocalPort } from './local-port.ts';
-import { createTlsFiles } from './start-server.ts';
+import { createTlsFiles, identifyAuthority } from './start-server.ts';
 
 const { host: MAIL_HOST, port: SMTP_PORT } = createTestServer('mail');
 /** Applications often have the port of their provider in their code. */
@@ -69,12 +69,12 @@ export function createMailProvider(
   ): Promise<TaskAdditions> => {
     if (host.cluster) throw createClusterError(image);
     context.progress.note?.(`Preparing ${image} for ${MAIL_HOST}`, 'wait');
-    const authority = await getPublicAuthority(context.home);
+    const authority = await getPublicAuthority(context);
     const files = await createTlsFiles(authority, names);
     const inbox = await host.ensureContainer({
       key,
       image,
-      revision: '',
+      revision: identifyAuthority(authority),
       environment: [
         `MP_DATABASE=${VOLUME_PATH}/mailpit.db`,
         `MP_SMTP_BIND_ADDR=0.0.0.0:${SMTP_PORT}`,

@@ -14,6 +14,7 @@ import {
   PUBLIC_TRUST_PATH,
   TRUST_PATH,
   TRUST_VOLUME,
+  toBackingKey,
 } from '../../containers/index.ts';
 import type { DataServer } from './data-server.ts';
 import {
@@ -86,6 +87,8 @@ export async function startServer(host: BackingHost, launch: ServerLaunch): Prom
       server.tls !== 'off',
       server.isClusterMode,
       ...(publicAuthority ? ['public'] : []),
+      // A new pod can lose the data.
+      ...(authority && !host.cluster ? [authority, publicAuthority].map(identifyAuthority) : []),
     ]),
     entryPoint: [
       'sh',
@@ -138,6 +141,11 @@ ${script}`;
   throw new BackingError(
     `${image} did not start: ${maskOutput(reason, password ? [password] : [])}`,
   );
+}
+
+/** A server needs a new certificate if its authority was replaced. */
+export function identifyAuthority(authority: Certificate | undefined): string {
+  return toBackingKey('authority', authority?.certificate ?? '');
 }
 
 export async function createTlsFiles(

@@ -181,8 +181,17 @@ export function findOwner(
   return undefined;
 }
 
-/** A resource is `dropped` by an update or its rollback, and `deleted` with its whole stack. */
-export type VolumeStatus = 'in-stack' | 'retained' | 'snapshot' | 'dropped' | 'deleted';
+/**
+ * A resource is `dropped` by an update or its rollback, and `deleted` with its whole stack. A bucket
+ * that AWS would have refused to delete is `not-empty`.
+ */
+export type VolumeStatus =
+  | 'in-stack'
+  | 'retained'
+  | 'snapshot'
+  | 'not-empty'
+  | 'dropped'
+  | 'deleted';
 
 /** Lists the recorded volumes with what has become of their resources. */
 export function listVolumes(context: Worlds) {
@@ -205,6 +214,10 @@ export function listVolumes(context: Worlds) {
           ({ engine }) => stackId !== null && hasFinalSnapshot(engine, stackId, resource.id),
         );
         if (isInLiveStack) return 'dropped';
+        const isHeld = Object.values(world.emulators ?? {}).some(({ created }) =>
+          Object.values(created).some((one) => one.volume === key),
+        );
+        if (volume.keepsObjects && (volume.hasFile || isHeld)) return 'not-empty';
         return isSaved ? 'snapshot' : volume.isKept ? 'retained' : 'deleted';
       };
       // A simulated stack has another clock.
@@ -242,7 +255,7 @@ export function createDataVolumeService(context: VolumeContext): BackingService 
           const { isKept, rootId, ...rest } = volume;
           records[key] = { ...rest, ...findOwner(context, env, volume.resource) };
         } else if (!volume.isKept) {
-          if (status === 'dropped') setAside(volume);
+          if (status === 'dropped' || status === 'not-empty') setAside(volume);
           if (operation && !isStranded(volume)) volume.droppedAtMs = operation.startedAtMs;
           volume.isKept = true;
           const name = toBackingName(context.home, key);
@@ -271,6 +284,8 @@ function describeKeptVolume(
     return `Kept the data that was restored to ${name}, which cannot hold it.${restore} To delete it, run "${command}".`;
   if (status === 'dropped')
     return `Kept the local data of ${name}, which the update replaced or removed.${restore} To delete it, run "${command}".`;
+  if (status === 'not-empty')
+    return `Kept the objects of ${name}, because AWS would not delete them. To remove them, run "${command}".`;
   const isRds = resource.type.startsWith('AWS::RDS::');
   const reason =
     status === 'retained'

@@ -3,10 +3,11 @@
 // cross-signs the public one, so a client with `ca.pem` verifies every server.
 
 import { generateKeyPair, randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { MINUTE_MS } from '../../../base/common/index.ts';
+import { locateKey, saveKey } from '../../../base/store/index.ts';
 
 /** A certificate and its private key, in PEM format. */
 export interface Certificate {
@@ -37,38 +38,47 @@ const AUTHORITY_EXTENSIONS = [
 ];
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
+/** Where the certificates are. A throwaway state directory is outside the project, and has their keys too. */
+export interface AuthorityPlace {
+  readonly stateDir: string;
+  readonly isEphemeral: boolean;
+}
+
 /** Reads the root authority of a state directory, and creates it on first use. */
-export async function loadAuthority(stateDir: string): Promise<Authority> {
-  const root = await loadCertificate(stateDir, ROOT);
+export async function loadAuthority(place: AuthorityPlace): Promise<Authority> {
+  const root = await loadCertificate(place, ROOT);
   // RDS also sends its root, which decides the error that a client without it reports.
   return { ...root, chain: root.certificate };
 }
 
-export async function loadPublicAuthority(stateDir: string, root: Certificate): Promise<Authority> {
-  const own = await loadCertificate(stateDir, PUBLIC);
+export async function loadPublicAuthority(
+  place: AuthorityPlace,
+  root: Certificate,
+): Promise<Authority> {
+  const own = await loadCertificate(place, PUBLIC);
   const signed = await createCertificate(PUBLIC.name, AUTHORITY_EXTENSIONS, root, own.key);
   return { ...own, chain: signed.certificate };
 }
 
+/** A certificate whose key is gone, as on another machine, is replaced. */
 async function loadCertificate(
-  stateDir: string,
+  { stateDir, isEphemeral }: AuthorityPlace,
   { file, name }: typeof ROOT,
 ): Promise<Certificate> {
   const directory = join(stateDir, 'tls');
-  const [certificatePath, keyPath] = [
-    join(directory, `${file}.pem`),
-    join(directory, `${file}.key`),
-  ];
-  if (!existsSync(certificatePath) || !existsSync(keyPath)) {
-    // An interrupted command can remove the directory while the key is generated. It must stay removed.
-    if (file === ROOT.file) mkdirSync(directory, { recursive: true, mode: 0o700 });
-    const { certificate, key } = await createCertificate(name, AUTHORITY_EXTENSIONS);
-    // The key comes last, so that a killed command leaves no mismatched pair.
-    writeFileSync(certificatePath, certificate, { mode: 0o600 });
-    writeFileSync(`${keyPath}.tmp`, key, { mode: 0o600 });
-    renameSync(`${keyPath}.tmp`, keyPath);
-  }
-  return { certificate: readFileSync(certificatePath, 'utf8'), key: readFileSync(keyPath, 'utf8') };
+  const path = join(directory, `${file}.pem`);
+  const toKeyPath = (certificate: string): string =>
+    isEphemeral ? join(directory, `${file}.key`) : locateKey(certificate);
+  const certificate = existsSync(path) && readFileSync(path, 'utf8');
+  if (certificate && existsSync(toKeyPath(certificate)))
+    return { certificate, key: readFileSync(toKeyPath(certificate), 'utf8') };
+  // An interrupted command can remove the directory while the key is generated. It must stay removed.
+  if (file === ROOT.file) mkdirSync(directory, { recursive: true, mode: 0o700 });
+  const created = await createCertificate(name, AUTHORITY_EXTENSIONS);
+  // The key comes last, so that a killed command leaves no mismatched pair.
+  writeFileSync(path, created.certificate, { mode: 0o600 });
+  saveKey(toKeyPath(created.certificate), created.key);
+  return created;
 }
 
 const DNS_NAME = 2;

@@ -86,5 +86,6 @@ export function requireValues(
 ): ResolvedContainerValues {
   const values = resolveContainerValues(task, definition, context.values);
   if ('unknown' in values) throw createUnresolvedValueError(definition.name, values);
+  context.values.conceal?.(task, definition, values);
   return values;
 }

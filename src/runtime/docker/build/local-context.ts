@@ -93,7 +93,7 @@ export async function withLocalContext<T>(
 function listStateRules(root: string, stateDir: string | undefined): readonly string[] {
   const own = stateDir ? relative(root, toRealPath(resolve(stateDir))) : '..';
   // A context that is itself the state directory also has the user's files.
-  const paths = own === '' ? ['tls/ca.key'] : leadsOutside(own) ? [] : [own];
+  const paths = own === '' || leadsOutside(own) ? [] : [own];
   return [`**/${DEFAULT_STATE}`, ...paths.map((path) => `/${path.replace(/[[*?]/g, '[$&]')}`)];
 }
 

@@ -27,6 +27,8 @@ export interface InspectedContainer {
   readonly labels: Labels;
   /** Each has the form `NAME=value`. */
   readonly variables: readonly string[];
+  readonly entryPoint: readonly string[];
+  readonly command: readonly string[];
   /** IP addresses by network name. */
   readonly addresses: { readonly [network: string]: string };
   readonly isRunning: boolean;
@@ -90,6 +92,8 @@ export async function inspectContainer(
       image: Image,
       labels: Config.Labels,
       variables: Config.Env ?? [],
+      entryPoint: [Config.Entrypoint ?? []].flat(),
+      command: Config.Cmd ?? [],
       addresses: Object.fromEntries(networks.map(([key, { IPAddress }]) => [key, IPAddress])),
       isRunning: State.Running,
       ...(State.Paused && { isPaused: true }),

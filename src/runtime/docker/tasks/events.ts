@@ -12,7 +12,6 @@ import { createNetworkLostFailure } from './start-failure.ts';
 import { createExitEvent } from './stop.ts';
 import { waitForCpu } from './task-cpu.ts';
 import { waitForSteadyMemory } from './task-memory.ts';
-import { createOutputMask } from './task-output.ts';
 
 /** Inspects the running containers and reports missed exits. */
 export async function checkLiveness(context: DockerContext, tracked: TrackedTask): Promise<void> {
@@ -78,15 +77,12 @@ export function emitHealth(
   context: DockerContext,
   tracked: TrackedTask,
   container: string,
-  {
-    health,
-    variables,
-  }: { readonly health?: ContainerHealth; readonly variables: readonly string[] },
+  { health }: { readonly health?: ContainerHealth },
 ): void {
   const { task } = tracked.task.spec;
   const hasHealthCheck = getContainerDefinition(tracked.task, container).healthCheck !== undefined;
   if (!health || !hasHealthCheck || tracked.ending.signal.aborted) return;
-  const output = createOutputMask(tracked.task, container, variables)(health.output);
+  const output = context.values.mask?.(health.output) ?? health.output;
   context.emit(tracked.env, { type: 'container-health', task, container, ...health, output });
 }
 

@@ -5,12 +5,11 @@ import { copyOutput } from '../client/attach.ts';
 import { streamOutput } from '../client/output.ts';
 import type { DockerContext } from '../context.ts';
 import type { CreateContainerRequest } from './create-request.ts';
-import { createOutputMask, openOutputMask } from './task-output.ts';
 
 const getOpenOutputs = memoizeWeakly((_: TrackedTask): Promise<unknown>[] => []);
 
 export async function followOutput(
-  { daemon, home, onOutput, selectStdout }: DockerContext,
+  { daemon, home, values, onOutput, selectStdout }: DockerContext,
   tracked: TrackedTask,
   container: string,
   fromStart: boolean,
@@ -19,7 +18,7 @@ export async function followOutput(
   const { task, owner } = tracked.task.spec;
   if (fromStart && selectStdout?.({ task, container })) return; // `attachStdout` has both streams.
   const dockerName = toContainerName(home, task, container);
-  const mask = await openOutputMask({ daemon, dockerName, task: tracked.task, container }, true);
+  const mask = (text: string): string => values.mask?.(text, true) ?? text;
   await streamOutput(daemon, dockerName, {
     fromStart,
     closing: tracked.closing,
@@ -33,17 +32,16 @@ export async function followOutput(
 
 /** Call this before the container starts. The daemon's log has only text, so it cannot serve instead. */
 export async function attachStdout(
-  { daemon, onOutput, selectStdout }: DockerContext,
+  { daemon, values, onOutput, selectStdout }: DockerContext,
   tracked: TrackedTask,
-  { name, Labels, Env = [] }: CreateContainerRequest,
+  { name, Labels }: CreateContainerRequest,
 ): Promise<{ onStarted(): void } | undefined> {
   const container = Labels?.[LABEL.container];
   const { task } = tracked.task.spec;
   const target = container && selectStdout?.({ task, container });
   if (!target) return undefined;
-  const mask = createOutputMask(tracked.task, container, Env, true);
   const onErrorLine = (text: string): void =>
-    onOutput?.({ task, container, text: mask(text), isError: true });
+    onOutput?.({ task, container, text: values.mask?.(text, true) ?? text, isError: true });
   const { ended } = await copyOutput(daemon, name, target, onErrorLine, tracked.closing);
   ended.catch(() => undefined); // `drainOutput` reports the error, unless the start fails.
   return { onStarted: () => getOpenOutputs(tracked).push(ended) };

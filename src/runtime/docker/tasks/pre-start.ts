@@ -135,7 +135,7 @@ function toPreStartRequest(
 }
 
 async function waitForOutcome(
-  { daemon }: DockerContext,
+  { daemon, values }: DockerContext,
   { task, ending, closing }: TrackedTask,
   name: string,
   container: string,
@@ -149,7 +149,7 @@ async function waitForOutcome(
     inspected = await inspectContainer(daemon, name);
   }
   if (inspected?.isRunning === false && inspected.exitCode === 0) return 'succeeded';
-  const source = { daemon, dockerName: name, task, container };
+  const source = { daemon, values, dockerName: name, task };
   const logTail = await readExitLog((lines) => readTaskOutput(source, lines));
   if (inspected?.isRunning === false) {
     const exit = { logTail, exitCode: inspected.exitCode, outOfMemory: inspected.outOfMemory };

@@ -14,11 +14,11 @@ import type { DockerContext } from '../context.ts';
 import { readTaskOutput } from './task-output.ts';
 
 export function createContainerProbes(context: DockerContext): ContainerProbes {
-  const { daemon, home } = context;
+  const { daemon, home, values } = context;
   return {
     readOutput(task, container) {
       const dockerName = toContainerName(home, task.spec.task, container);
-      return readExitLog((lines) => readTaskOutput({ daemon, dockerName, task, container }, lines));
+      return readExitLog((lines) => readTaskOutput({ daemon, values, dockerName, task }, lines));
     },
     async runHealthCheck(tracked, container) {
       const { task, ending, closing } = tracked;

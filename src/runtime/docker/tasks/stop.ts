@@ -89,17 +89,14 @@ async function findForeignPlatform(
 
 /** Describes a container that exited on its own. `exitCode` is used if it was removed. */
 export async function createExitEvent(
-  context: ContainerScope,
+  context: ContainerScope & Pick<OutputSource, 'values'>,
   task: ContainerTask,
   container: string,
   exitCode?: number,
 ): Promise<ContainerTaskEvent> {
   const id = task.spec.task;
   const name = toContainerName(context.home, id, container);
-  const end = await inspectExit(
-    { daemon: context.daemon, dockerName: name, task, container },
-    exitCode,
-  );
+  const end = await inspectExit({ ...context, dockerName: name, task }, exitCode);
   const taskMemoryUse = end.exitCode === SIGKILL_EXIT_CODE && findMemoryKill(task, container);
   const killed = taskMemoryUse && { ...end, outOfMemory: true, taskMemoryUse };
   const exit =
@@ -183,7 +180,7 @@ async function stopIfRunning(
   const graceSeconds =
     task.hasFailedEarly || task.isProbed ? 1 : (stopTimeoutSeconds ?? STOP_TIMEOUT_SECONDS);
   const seconds = task.isCanceled ? 0 : graceSeconds;
-  const source = { daemon: context.daemon, dockerName, task, container: name };
+  const source = { ...context, dockerName, task };
   // Messages about the shutdown would hide why the task failed its health checks.
   const isFailing = task.hasFailedEarly || [...targets.values()].some((one) => one.isFailing);
   const logTail = isFailing

@@ -48,6 +48,7 @@ function modelOf(resources: JsonObject) {
 
 const OWN = '000000000000.dkr.ecr.us-east-1.amazonaws.com/web:1';
 const simulation = (why: string): RuntimeChoice => ({ kind: 'simulation', why });
+const fallback = (why: string): RuntimeChoice => ({ ...simulation(why), isFallback: true });
 const docker = (why: string): RuntimeChoice => ({ kind: 'docker', why });
 
 const rows: readonly {
@@ -96,39 +97,39 @@ const rows: readonly {
   {
     when: 'the task definition is named by its ARN',
     stacks: [{ Web: service('arn:aws:ecs:us-east-1:000000000000:task-definition/web:1') }],
-    is: simulation('the task definition of Web is not in the template'),
+    is: fallback('the task definition of Web is not in the template'),
     skipsDaemon: true,
   },
   {
     when: 'a service refers to a resource that is not a task definition',
     stacks: [{ ...TOPIC, Web: service({ Ref: 'Topic' }) }],
-    is: simulation('the task definition of Web is not in the template'),
+    is: fallback('the task definition of Web is not in the template'),
     skipsDaemon: true,
   },
   {
     when: 'the image is an attribute of a resource',
     stacks: [{ ...TOPIC, ...stackOf({ Web: [{ 'Fn::Sub': `\${Topic}:1` }] }) }],
-    is: simulation('an image of WebTask is not known until deployment'),
+    is: fallback('an image of WebTask is not known until deployment'),
     skipsDaemon: true,
   },
   {
     when: "a nested template's URL comes from a resource",
     stacks: [{ ...TOPIC, Child: nested({ 'Fn::GetAtt': ['Topic', 'TopicName'] }) }],
-    is: simulation('the template of Child is not known until deployment'),
+    is: fallback('the template of Child is not known until deployment'),
     skipsDaemon: true,
   },
   {
     when: 'the image is a dynamic reference',
     stacks: [stackOf({ Web: ['web:1'], Db: ['{{resolve:ssm:image}}'] })],
     daemon: { localImages: ['web:1'] },
-    is: simulation('an image of DbTask is not known until deployment'),
+    is: fallback('an image of DbTask is not known until deployment'),
     skipsDaemon: true,
   },
   {
     when: 'the image is a NoEcho parameter',
     stacks: [stackOf({ Web: [{ Ref: 'Image' }] })],
     daemon: { localImages: ['web:1'] },
-    is: simulation('an image of WebTask is not known until deployment'),
+    is: fallback('an image of WebTask is not known until deployment'),
     skipsDaemon: true,
   },
   {
@@ -218,7 +219,7 @@ const engines: readonly { env: { readonly DOCKER_HOST: string }; why: string }[]
 for (const { env, why } of engines) {
   test(`selects simulation if no daemon is usable (${why})`, async (t) => {
     const choice = await choose(t, env, [stackOf({ Web: ['web:1'] })]);
-    assert.deepEqual(choice, { ...simulation(why), lacksServer: true });
+    assert.deepEqual(choice, { ...fallback(why), lacksServer: true });
   });
 
   test(`fails if Docker is requested and no daemon is usable: ${why}`, async (t) => {

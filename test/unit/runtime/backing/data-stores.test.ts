@@ -220,8 +220,8 @@ test('a mounted directory stays inside its file system', () => {
 test('a state directory keeps one private authority, which signs server certificates', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'overcast-tls-'));
   t.after(() => rmSync(folder, { recursive: true }));
-  const authority = await loadAuthority(folder);
-  assert.deepEqual(await loadAuthority(folder), authority);
+  const authority = await loadAuthority({ stateDir: folder, isEphemeral: true });
+  assert.deepEqual(await loadAuthority({ stateDir: folder, isEphemeral: true }), authority);
   if (supports('fileModes')) {
     for (const path of ['tls', 'tls/ca.key', 'tls/ca.pem'])
       assert.equal(statSync(join(folder, path)).mode & 0o077, 0, path);

@@ -80,7 +80,7 @@ describe('the protocol of a health check', () => {
   let tls: { cert: string; key: string };
   before(async () => {
     const directory = mkdtempSync(join(tmpdir(), 'overcast-tls-'));
-    const { certificate, key } = await loadAuthority(directory);
+    const { certificate, key } = await loadAuthority({ stateDir: directory, isEphemeral: true });
     rmSync(directory, { recursive: true });
     tls = { cert: certificate, key };
   });
