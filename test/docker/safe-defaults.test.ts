@@ -83,6 +83,8 @@ describe('safe defaults', { concurrency: 2 }, () => {
         await succeed(cli, 'exec Web --container app -- cat /tmp/heard'),
         RegExp(HIDDEN),
       );
+      cli.write('label.sh', `#!/bin/sh\necho 'PASSWORD=${GIVEN}'`);
+      assert.match(await succeed(cli, `${deploy} --test sh\tlabel.sh`), /PASSWORD=\*{4}\n/);
       for (const command of [one(reads), one([deploy, ...reads]), last, 'logs Web', one(reads)]) {
         // A container that ended between two commands is first seen by `stop`.
         if (command === 'stop') {
@@ -113,6 +115,8 @@ describe('safe defaults', { concurrency: 2 }, () => {
     assert.equal(await deploy(cli, KEEP_RUNNING), 'stable');
     assert.notEqual(await deploy(cli, "echo 'Error: no such route'; exit 1"), 'undetermined');
     assert.equal(await deploy(cli, needsUrl), 'undetermined');
+    const refused = "echo 'Error: connect ECONNREFUSED 127.0.0.1:5432'; exit 1";
+    assert.equal(await deploy(cli, refused), 'undetermined');
   });
 
   const STORES = `  Files: { Type: AWS::S3::Bucket, Properties: { BucketName: files } }

@@ -14,13 +14,13 @@ function addFileSystem(name, id, properties = '{}') {
   );
 }
 
-test('another template does not cost a stack its local data, but another version updates it', async (t) => {
+test('another template does not cost a stack its local data, but --stack-name updates it', async (t) => {
   const cli = createDockerCli(t);
   const name = await image(t, KEEP_RUNNING);
-  const deploy = (folder, template) => {
+  const deploy = (folder, template, options = '') => {
     mkdirSync(join(cli.folder, folder));
     cli.write(`${folder}/web.yml`, template);
-    return cli.run(`deploy ${folder}/web.yml --runtime docker`);
+    return cli.run(`deploy ${folder}/web.yml --runtime docker${options}`);
   };
   assert.equal((await deploy('orders', addFileSystem(name, 'Files'))).code, 0);
   await cli.run('exec Web -- touch /files/note');
@@ -30,9 +30,13 @@ test('another template does not cost a stack its local data, but another version
   })) {
     const { code, stderr } = await deploy(folder, template);
     assert.equal(code, 2, stderr);
-    assert.match(stderr, /without the local data of Files/);
+    assert.match(stderr, /gets the same stack name, and would replace it/);
   }
-  const next = await deploy('next', addFileSystem(name, 'Files').replace("'512'", "'1024'"));
+  const next = await deploy(
+    'next',
+    addFileSystem(name, 'Files').replace("'512'", "'1024'"),
+    ' --stack-name web',
+  );
   assert.equal(next.code, 0, next.stdout);
   assert.match(next.stderr, /was deployed from orders.web.yml/);
   assert.equal((await cli.run('exec Web -- ls /files')).stdout, 'note\n');

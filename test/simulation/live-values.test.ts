@@ -27,6 +27,10 @@ const LIVE = [
   ['ConnectionStrings__Main', 'Server=sql.acme.com;Database=shop;Password=pw', 'sql.acme.com'],
   ['ELASTICSEARCH_URL', 'https://search.acme.com', 'search.acme.com'],
   ['PARTNER', 'https://shop:pw@api.partner.com/v1', 'api.partner.com'],
+  ['JAVA_OPTS', '-Xmx1g -Dspring.redis.host=r.acme.com', 'r.acme.com'],
+  ['SETTINGS_JSON', '{"spring.redis.host":"r.acme.com"}', 'r.acme.com'],
+  ['ARGS', '--db-host main.acme.com', 'main.acme.com'],
+  ['JOB', 'psql -U app -h main.acme.com', 'main.acme.com'],
   ['PAYMENTS', `sk_live_${fill(24)}`, fill(24)],
   ['SOURCE', `ghp_${fill(36)}`, fill(36)],
   ['CHAT', `xoxb-1234-${fill(24)}`, fill(24)],
@@ -43,6 +47,7 @@ const HARMLESS = [
   ['REDIS_HOST', 'cache.shop.local'],
   ['DB_NAME', 'shop.prod'],
   ['DB_ENGINE', 'django.db.backends.postgresql'],
+  ['ARGS', '--api-host api.acme.com --db-name shop.prod'],
   ['SMTP_HOST', 'smtp.acme.com'],
   ['ALLOWED_HOSTS', 'shop.acme.com'],
 ] as const;
@@ -120,10 +125,11 @@ test('a task definition with all values loses only the live ones, also in its co
       .filter(([name]) => !/PGHOST|ELASTIC/.test(name))
       .map(([, one]) => `'${one}'`);
     const { inputs } = await openProject(t)({
-      container: `Environment: [${entries}], Command: [${words}]`,
+      container: `Environment: [${entries}], Command: [${words}, ${isLive ? '--db-host, split.acme.com' : '-h, www.acme.com'}]`,
     });
     for (const [name, value, part] of rows)
       assert.equal(inputs.includes(part ?? `${name}=${value}`), !isLive, name);
+    assert.equal(/(split|www)\.acme/.test(inputs), !isLive);
   }
 });
 

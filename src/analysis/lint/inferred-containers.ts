@@ -170,6 +170,7 @@ export function toInferredProblem(fault: InferredFault, container: Path): LintPr
   return {
     ...(fault.key !== undefined && { key: fault.key }),
     facts: toFaultFacts(fault),
+    ...(fault.hasDockerfile && { harm: 'image' }),
     path: [...container, ...property],
     title,
     hint,

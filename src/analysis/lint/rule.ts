@@ -50,7 +50,15 @@ export interface LintProblem
   extends Partial<
     Pick<
       RawFinding,
-      'code' | 'severity' | 'evidence' | 'remedies' | 'facts' | 'key' | 'message' | 'relation'
+      | 'code'
+      | 'severity'
+      | 'evidence'
+      | 'remedies'
+      | 'facts'
+      | 'key'
+      | 'message'
+      | 'relation'
+      | 'harm'
     >
   > {
   /** The path from the template root. It determines the finding's resource and location. */

@@ -60,11 +60,20 @@ export interface FindingDescription {
   readonly firstCreationOnly?: true;
   /** Set if a value must be stored in a secret of an earlier stack before this stack is deployed. */
   readonly awaitsSecret?: true;
+  /**
+   * What a warning would cost: lost data, or tasks that fail for want of a manual step or for what
+   * the files of their image show. With a base, it fails `check` unless it has an `excuse`.
+   */
+  readonly harm?: 'data-loss' | 'manual-step' | 'image';
+  /** Why the harm is not certain or not a fault, as a clause. */
+  readonly excuse?: string;
+  /** @internal The names by which a script or a README can describe the manual step. */
+  readonly awaited?: readonly string[];
   /** Set if the verdict stands, although the finding's code otherwise leaves it open. */
   readonly keepsVerdict?: true;
   /** Set if the stack completes, but a service's running tasks fail or its next task does not start. */
   readonly stopsTasks?: 'running' | 'next';
-  /** Set with `stopsTasks` if the service has a desired count of 0. */
+  /** Set with `stopsTasks` or `harm` if the service has a desired count of 0. */
   readonly hasNoTasks?: true;
   /** Set with `stopsTasks` if `deploy` watched a task and its replacements fail. */
   readonly keepsFailing?: true;

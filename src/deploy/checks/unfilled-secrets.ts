@@ -1,7 +1,13 @@
 import { diagnosePreconditions, locateResource } from '../../analysis/diagnosis/index.ts';
 import { findUnfilledSecrets } from '../../aws/ecs/index.ts';
 import { listResourcesOfType } from '../../aws/resources/index.ts';
-import { type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
+import { findSecretArn, getSecretKeys } from '../../aws/secretsmanager/index.ts';
+import {
+  getMember,
+  parseObject,
+  type ServiceArn,
+  toEnvironmentKey,
+} from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import {
   listStackTree,
@@ -13,6 +19,7 @@ import {
   createEcsContext,
   findDeployedActor,
   getAccount,
+  isEarlierSecret,
   type World,
 } from '../../runtime/world/index.ts';
 import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
@@ -22,6 +29,10 @@ import { canBeFilled, resolveAccountReference } from '../seeding/dynamic-referen
 
 const SECRET_STEP =
   'An earlier stack creates the secret. Its value must be stored before this stack is deployed.';
+
+const SECRET = 'AWS::SecretsManager::Secret';
+const PLACEHOLDER =
+  /placeholder|dummy|(change|replace|fill|set|update)[\W_]?(me|this|later|in\b)|\b(todo|tbd|manually|by hand)\b/i;
 
 /** Warns about resources that work only if somebody fills in a secret of an earlier stack. */
 export function addSecretWarnings(outcome: StackOutcome): readonly Finding[] {
@@ -33,13 +44,20 @@ export function addSecretWarnings(outcome: StackOutcome): readonly Finding[] {
 
 function checkStack(world: World, stack: Stack): readonly Finding[] {
   const context = createEcsContext(world, toEnvironmentKey(stack.place));
-  if (listResourcesOfType(context.account.other, 'AWS::SecretsManager::Secret').length === 0)
-    return [];
+  const fillable = listResourcesOfType(context.account.other, SECRET)
+    .map(([arn]) => arn)
+    .filter((arn) => isEarlierSecret(world, arn, stack));
+  if (fillable.length === 0) return [];
   return Object.values(stack.resources).flatMap((resource) => {
     const { logicalId, physicalId } = resource;
     const service = context.state.services[physicalId as ServiceArn];
-    const failures = service === undefined ? [] : findUnfilledSecrets(context, service);
-    if (failures.length === 0) return checkReferences(world, stack, resource);
+    const unfilled = fillable
+      .map((arn) => ({
+        arn,
+        failures: service ? findUnfilledSecrets(context, service, arn, fillable) : [],
+      }))
+      .filter(({ failures }) => failures.length > 0);
+    if (unfilled.length === 0) return checkReferences(world, stack, resource);
     const recorded = createDiagnosisContext(stack, world, []);
     // The finding must be the same for an unchanged service, which has no snapshot.
     const diagnosis: typeof recorded = {
@@ -49,7 +67,12 @@ function checkStack(world: World, stack: Stack): readonly Finding[] {
         Object.values(stack.resources).find((one) => one.physicalId === id)?.logicalId ??
         recorded.findRemoteId?.(type, id),
     };
-    const found = diagnosePreconditions(diagnosis, { logicalId, atMs: world.nowMs }, failures);
+    const found = unfilled.flatMap(({ arn, failures }) =>
+      diagnosePreconditions(diagnosis, { logicalId, atMs: world.nowMs }, failures).map((one) => ({
+        ...one,
+        ...describeStep(world, stack, arn, / has no key (\S+)/.exec(one.title)?.[1]),
+      })),
+    );
     return found.map(({ remedies, ...finding }) =>
       toStackFinding(stack, {
         ...finding,
@@ -85,10 +108,43 @@ function checkReferences(
         where: locateResource(stack.model.resources[logicalId]?.source, logicalId, path),
         evidence: [],
         awaitsSecret: true,
+        ...('secretId' in reference &&
+          describeStep(world, stack, reference.secretId, reference.jsonKey)),
         hint: `${SECRET_STEP} ${result.detail?.hint ?? ''}`.trim(),
       }),
     );
     return source;
   });
   return findings;
+}
+
+/** A generated secret stays as it is, unless its template or the base shows that somebody fills it in. */
+function describeStep(
+  world: World,
+  stack: Stack,
+  id: string,
+  key: string | undefined,
+): Pick<Finding, 'harm' | 'excuse' | 'awaited'> {
+  const { secrets, other } = getAccount(world, toEnvironmentKey(stack.place));
+  const arn = findSecretArn(other, id) ?? id;
+  const { Name, Description, SecretString, GenerateSecretString } =
+    listResourcesOfType(other, SECRET).find(([one]) => one === arn)?.[1] ?? {};
+  const stated = SecretString ?? getMember(GenerateSecretString, 'SecretStringTemplate') ?? '';
+  const keys = getSecretKeys(secrets, other, arn);
+  const values = Object.values(parseObject(String(stated)) ?? {});
+  const isOpen =
+    keys === 'no-value' ||
+    keys?.length === 0 ||
+    SecretString === '' ||
+    values.includes('') ||
+    PLACEHOLDER.test(`${stated} ${Description ?? ''}`);
+  const isFilled = world.base?.disproved.some((fault) => fault.includes(arn));
+  const excuse = isFilled
+    ? 'the base already depends on a value that somebody has stored in the secret'
+    : isOpen && 'the template leaves the secret empty, or marks it as a placeholder';
+  return {
+    harm: 'manual-step',
+    ...(excuse && { excuse }),
+    awaited: [key, Name].filter((one) => typeof one === 'string'),
+  };
 }

@@ -94,10 +94,10 @@ function listStarts({ result, coverage, compiled }: StackReport): readonly Check
     }));
 }
 
-/** Completes the checklist of `deploy`, and applies `strict`. */
+/** Completes the checklist of `deploy`, and decides whether the result fails the command. */
 export function concludeChecklist(
   outcome: Outcome,
-  request: Pick<DeployRequest, 'strict' | 'onlyNew' | 'waivers'>,
+  request: Pick<DeployRequest, 'strict' | 'failOn' | 'onlyNew' | 'waivers'>,
 ): Outcome {
   const { result } = outcome;
   const waivers = listWaivers(request.waivers);
@@ -105,5 +105,5 @@ export function concludeChecklist(
     ...result,
     checklist: reviewChecklist(result).map((one) => exemptEntry(one, waivers)),
   };
-  return { ...outcome, result: request.strict ? applyFailurePolicy(listed, request) : listed };
+  return { ...outcome, result: applyFailurePolicy(listed, request) };
 }

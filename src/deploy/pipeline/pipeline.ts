@@ -50,6 +50,7 @@ import { addNestedPlaceholders } from './nested-placeholders.ts';
 import { extendCommand } from './next-step.ts';
 import { markFirstCreation, relaxCreationFaults } from './policy/first-creation.ts';
 import { addFindingOrigins, applyGuessPolicy, doubtOutages } from './policy/guesses.ts';
+import { markIdleHarm } from './policy/idle-harm.ts';
 import { addRaceWarnings } from './policy/races.ts';
 import { doubtLackOfRoom } from './policy/scaling.ts';
 import { locateRemoteFindings, omitRepeatedWarnings } from './remote-findings.ts';
@@ -151,6 +152,7 @@ const PIPELINE = {
     'cdk-terms': (reports, { targets }) => toCdkTerms(reports, targets),
     origins: (reports, { targets, worlds }) => addFindingOrigins(reports, targets, worlds),
     guesses: (reports) => reports.map(applyGuessPolicy),
+    'idle-harm': (reports, { worlds }) => markIdleHarm(reports, worlds),
     // `explain` knows that the deployment has failed.
     scaling: (reports, { request }) =>
       request?.purpose?.kind === 'explain' ? reports : reports.map(doubtLackOfRoom),

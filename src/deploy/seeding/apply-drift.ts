@@ -66,7 +66,9 @@ function deleteResource(
       ecs.deleteService({ service: physicalId as ServiceArn, force: true });
     return;
   }
-  const { other } = getAccount(world, key);
+  const { other, ecs } = getAccount(world, key);
+  const cluster = type === 'AWS::ECS::Cluster' ? ecs.clusters[physicalId] : undefined;
+  if (cluster !== undefined) cluster.status = 'INACTIVE';
   removeResource(other, type, physicalId);
   markMissing(other, type, physicalId);
 }

@@ -52,7 +52,9 @@ export function resolveStackReference(
   const arn = 'secretId' in reference ? findSecretArn(other, reference.secretId) : undefined;
   const contents = JSON.stringify([arn, arn && getSecretKeys(secrets, other, arn)]);
   const isWaived = world.base !== undefined && waiveFault(world.base, contents, arn !== undefined);
-  if (!isWaived && !canBeFilled(world, stack, reference)) return result;
+  // A container needs the value.
+  const isFilled = world.kind === 'simulation' && canBeFilled(world, stack, reference);
+  if (!isWaived && !isFilled) return result;
   const text = `Secret ${arn?.split(':')[6]} has been given the value that the ${isWaived ? 'base' : 'stack'} refers to`;
   return { type: 'assumed', text, kind: 'dependency' };
 }

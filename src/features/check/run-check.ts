@@ -8,6 +8,7 @@ import { withTemporaryDirectory } from '../stacks/index.ts';
 import { concludeCheck } from './conclude/conclude-check.ts';
 import { findCauses, keepAccepted, nameStacks, showFiles, verifyFixes } from './explain/steps.ts';
 import { annotateAccounts } from './inspect/annotate.ts';
+import { weighHarm } from './inspect/annotations/harm-evidence.ts';
 import { addSettingLines } from './inspect/annotations/missing-values.ts';
 import { qualifyFailures } from './inspect/annotations/stand-in-failures.ts';
 import { markUntouchedApp } from './inspect/annotations/untouched-apps.ts';
@@ -50,7 +51,7 @@ const STAGES = {
   // Repeats `open` and `simulate` for each further environment, and for each changed stack that none has.
   select: { environments: checkOtherEnvironments, stacks: checkOtherStacks },
   inspect: {
-    annotators: [markUntouchedApp, qualifyFailures, addSettingLines],
+    annotators: [markUntouchedApp, qualifyFailures, addSettingLines, weighHarm],
     // Findings with the same subject are listed in this order.
     sources: [
       reportStarts,

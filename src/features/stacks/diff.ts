@@ -148,7 +148,7 @@ async function buildDocument(
   const { failedOnWarnings } = applyFailurePolicy(toPreviewResult(changes), { failOn });
   return maskNoEchoDeep<ChangesDocument>({
     ...changes,
-    ...(failedOnWarnings && { failedOnWarnings }),
+    ...(failedOnWarnings && failOn && { failedOnWarnings, failOn }),
   });
 }
 

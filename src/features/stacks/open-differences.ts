@@ -12,7 +12,6 @@ import { omitProgress } from '../../deploy/requests/omit-progress.ts';
 import type { Outcome } from '../../deploy/requests/outcomes.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import {
-  applyFailurePolicy,
   type FindingResult,
   isNewFault,
   isUpdateCost,
@@ -63,7 +62,7 @@ export async function settleOpenDifferences<Compared extends { readonly outcome:
   const diagnosis = [...result.diagnosis, ...warnings];
   return {
     ...equal,
-    outcome: { ...equal.outcome, result: applyFailurePolicy({ ...result, diagnosis }, request) },
+    outcome: { ...equal.outcome, result: { ...result, diagnosis } },
   };
 }
 

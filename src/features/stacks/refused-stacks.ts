@@ -5,7 +5,7 @@ import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import type { Outcome, ResolvedDeploy } from '../../deploy/requests/index.ts';
 import { findDeployedStack } from '../../deploy/targets/deployed-targets.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
-import { applyFailurePolicy, judgeResult } from '../../output/result/index.ts';
+import { judgeResult } from '../../output/result/index.ts';
 import { omitStacks } from './deploy-each-stack.ts';
 import { checkRollback } from './rolled-back-stacks.ts';
 
@@ -36,7 +36,7 @@ export function addRefusals(
       ...result.diagnosis.filter((one) => one.code !== 'STACK-BLOCKED' || !isRefused(one)),
     ],
   });
-  return { ...outcome, result: applyFailurePolicy(judged, request) };
+  return { ...outcome, result: judged };
 }
 
 function checkStatus({ stackName }: StackTarget, status: string): UserError | undefined {

@@ -14,6 +14,7 @@ import { isAborted, type OperationRunner } from '../../deploy/execution/run-oper
 import { addFixes } from '../../deploy/fixes/add-fixes.ts';
 import {
   addConnectionLoss,
+  isDeployed,
   isStableEverywhere,
   type StackOutcome,
 } from '../../deploy/outcomes/stack-outcome.ts';
@@ -21,6 +22,7 @@ import { suggestNextStep } from '../../deploy/pipeline/next-step.ts';
 import { completeFindings, type ReportOptions } from '../../deploy/pipeline/pipeline.ts';
 import { isOwnDeployment } from '../../deploy/pipeline/policy/first-creation.ts';
 import { describeUncheckedFacts } from '../../deploy/pipeline/unread-facts.ts';
+import { lintPlannedStack } from '../../deploy/planning/check-request.ts';
 import type { StackPlan } from '../../deploy/planning/plan-deploy.ts';
 import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
 import { getSession, resolveSettings } from '../../deploy/planning/plan-stacks.ts';
@@ -192,7 +194,8 @@ export async function concludeRun(
     before === undefined || isAborted(runner)
       ? { targets, reports: outcomes }
       : await revealErrors({ ...rerun, tx: before }, targets, outcomes);
-  const result = await buildDeployResult(context, all.targets, all.reports, { ...run, blockers });
+  const reports = addSkippedErrors(all.reports, ran);
+  const result = await buildDeployResult(context, all.targets, reports, { ...run, blockers });
   // Ctrl-C is the usual end of `--follow`, which starts only after the deployment.
   const isFollowed = request.follow && !result.skippedStacks && result.verdict === 'stable';
   if (runner.interrupted && !isFollowed)
@@ -244,6 +247,25 @@ export async function continuePastFailures(
   if (!isWanted || !predict || !isSimulated || !hasError) return { targets, reports };
   const { continueDeployment } = await import('./continue-deployment.ts');
   return continueDeployment(context, { targets, reports });
+}
+
+/** The stack that blocks others reports the errors that their templates show without a deployment. */
+function addSkippedErrors(
+  reports: readonly StackReport[],
+  { planned, blockers }: StackRun,
+): readonly StackReport[] {
+  const isReported = (name: string) => reports.some(({ result }) => result.stackName === name);
+  const skipped = planned.filter(
+    ({ target: { stackName } }) => blockers.has(stackName) && !isReported(stackName),
+  );
+  const errors = skipped.flatMap((plan) => lintPlannedStack(plan)).filter(isErrorFinding);
+  const failed = reports.findLast(({ result }) => !isDeployed(result));
+  if (errors.length === 0 || failed === undefined) return reports;
+  const models = skipped.map(({ target, compiled }) => [target.stackName, compiled.model] as const);
+  const nestedModels = new Map([...(failed.nestedModels ?? []), ...models]);
+  return reports.map((one) =>
+    one === failed ? { ...one, findings: [...one.findings, ...errors], nestedModels } : one,
+  );
 }
 
 /** CloudFormation rejects such a template before it validates any resource. */

@@ -164,7 +164,7 @@ async function compare(
   update: Update,
   comparison: Comparison,
 ): Promise<Outcome> {
-  const { request, target, assumptions, undeployed } = comparison;
+  const { target, assumptions, undeployed } = comparison;
   const before = await collectBaseFindings(account, update, comparison);
   const mark = (result: ResultDocument): ResultDocument =>
     markResult(result, before, listDirectories(comparison));
@@ -193,7 +193,7 @@ async function compare(
       ...(created.length > 0 && { createdInstead: true }),
     },
   };
-  return { interrupted, result: applyFailurePolicy(compared, request) };
+  return { interrupted, result: compared };
 }
 
 /**
@@ -252,7 +252,8 @@ export async function updateEachStack(
   deploy: Deploy,
 ): Promise<Outcome> {
   const { outcome: first } = await updateBase(workspace, request, versions, deploy);
-  if (!first.result.failsLikeBase || usesContainers(request)) return first;
+  if (!applyFailurePolicy(first.result, request).failsLikeBase || usesContainers(request))
+    return first;
   const { head, base } = versions;
   const outcomes = await deployEachStack(head.stacks, async (stacks) => {
     if (stacks === head.stacks) return first;
@@ -262,6 +263,6 @@ export async function updateEachStack(
     const account = createWorkspace({ clock: workspace.clock });
     return (await updateBase(account, { ...request, invent: true }, rest, deploy)).outcome;
   });
-  const result = applyFailurePolicy(outcomes.map((one) => one.result).reduce(joinResults), request);
+  const result = outcomes.map((one) => one.result).reduce(joinResults);
   return { result, interrupted: outcomes.some(({ interrupted }) => interrupted) };
 }

@@ -58,6 +58,8 @@ export interface InferredFault {
   readonly imageCommand?: readonly string[];
   /** The fault follows from a Dockerfile that `check` matched, whatever the image is named. */
   readonly isFromDockerfile?: true;
+  /** The image is known from its Dockerfile, and not only from its name or its registry. */
+  readonly hasDockerfile?: true;
 }
 
 /** Returns the data of a fault without its wording. */
@@ -75,6 +77,13 @@ export function toFaultFacts({
     ...(isFromDockerfile && { isFromDockerfile }),
     ...(fix && { value: fix.value }),
   };
+}
+
+/** Marks a warning as one that the files of an image show, so that it rests on their match. */
+export function describeImageHarm(profile: ImageProfile | undefined) {
+  return profile?.source === 'dockerfile'
+    ? ({ harm: 'image', facts: { isFromDockerfile: true } } as const)
+    : {};
 }
 
 /** Reads a container definition of a template, in which values can be unresolved. */

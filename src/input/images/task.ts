@@ -50,9 +50,10 @@ export function inferContainers(
 
 /** A finding names a Dockerfile that no file states, so that the user can correct the match. */
 function markInferred(inference: ContainerInference): ContainerInference {
-  if (!inference.spec.profile?.isInferred) return inference;
+  const { source, isInferred } = inference.spec.profile ?? {};
+  if (source !== 'dockerfile') return inference;
   const mark = <Fault extends InferredFault>(fault: Fault | undefined): Fault | undefined =>
-    fault && { ...fault, isFromDockerfile: true };
+    fault && { ...fault, hasDockerfile: true, ...(isInferred && { isFromDockerfile: true }) };
   return {
     ...inference,
     start: mark(inference.start),

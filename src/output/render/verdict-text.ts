@@ -229,7 +229,7 @@ export function summarizeWarnings(
   stackNames: readonly string[],
   document: Pick<
     ResultDocument,
-    'diagnosis' | 'suppressed' | 'failedOnWarnings' | 'failedOnOutage' | 'strict'
+    'diagnosis' | 'suppressed' | 'failedOnWarnings' | 'failOn' | 'strict'
   >,
 ): string[] {
   const isOwn = ({ stackName }: Pick<FindingResult, 'stackName'>) => stackNames.includes(stackName);
@@ -241,7 +241,7 @@ export function summarizeWarnings(
   const remarks = [
     ...(added < warnings.length ? [`${added || 'none'} new`] : []),
     ...new Set(warnings.filter(isUpdateCost).map(({ code }) => code)),
-    ...(document.failedOnWarnings && !document.failedOnOutage
+    ...(document.failedOnWarnings && (document.strict || document.failOn)
       ? [document.strict ? '--strict' : '--fail-on warning']
       : []),
   ];

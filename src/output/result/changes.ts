@@ -6,7 +6,8 @@ import type { FindingResult, ResultDocument, StackResult } from './document.ts';
 import { judgeResult } from './judgment.ts';
 
 /** The output of `diff`: the change sets that a deployment would execute. */
-export interface ChangesDocument extends Pick<ResultDocument, 'suppressed' | 'failedOnWarnings'> {
+export interface ChangesDocument
+  extends Pick<ResultDocument, 'suppressed' | 'failedOnWarnings' | 'failOn'> {
   readonly schemaVersion: 1;
   readonly stacks: readonly StackChanges[];
   /** The findings of all stacks. An error means that the update would fail. */

@@ -44,7 +44,7 @@ export interface ResultDocument {
   readonly diagnosis: readonly FindingResult[];
   /** The findings that `ignore` or resource `Metadata` removed from `diagnosis`, if any. */
   readonly suppressed?: readonly SuppressedFinding[];
-  /** Set if `failOn` is `warning` and a stable result has warnings. The CLI exits with code 6. */
+  /** Set if a warning fails a stable result, by default or with `failOn` or `strict`. The CLI exits with code 6. */
   readonly failedOnWarnings?: true;
   /** Set with `failedOnWarnings` if `check` fails by default, because the change stops the tasks of a service. */
   readonly failedOnOutage?: true;
@@ -56,6 +56,8 @@ export interface ResultDocument {
   readonly setup?: SetupStep;
   /** Set if the result was judged with `strict`. */
   readonly strict?: true;
+  /** Set if the result was judged with `failOn`. */
+  readonly failOn?: 'error' | 'warning';
   /** What `check` or `deploy` had to check, and whether it did. */
   readonly checklist?: readonly ChecklistEntry[];
   /** Set if every cause of a verdict other than `stable` was accepted, or with `onlyNew` is in the base. The CLI exits with code 0. */

@@ -37,6 +37,9 @@ export function toFindingResult(finding: Finding): FindingResult {
     ...(restsOn && { restsOn }),
     ...(finding.firstCreationOnly && { firstCreationOnly: true }),
     ...(finding.awaitsSecret && { awaitsSecret: true }),
+    ...(finding.harm && { harm: finding.harm }),
+    ...(finding.excuse !== undefined && { excuse: finding.excuse }),
+    ...(finding.awaited && { awaited: finding.awaited }),
     ...(finding.keepsVerdict && { keepsVerdict: true }),
     ...(finding.causedByTest && { causedByTest: true }),
     ...(finding.hasNoTasks && { hasNoTasks: true }),
@@ -64,7 +67,11 @@ export function getFaults(finding: FindingResult): readonly Fault[] {
 
 /** Faults can hold secrets, so they do not leave a command. */
 export function omitFaults(finding: FindingResult): FindingResult {
-  const { [ATTACHMENT]: _faults, ...rest }: FindingResult & { [ATTACHMENT]?: unknown } = finding;
+  const {
+    [ATTACHMENT]: _faults,
+    awaited,
+    ...rest
+  }: FindingResult & { [ATTACHMENT]?: unknown } = finding;
   return rest;
 }
 

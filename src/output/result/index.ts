@@ -11,6 +11,14 @@ export {
 export { toAppRunnerResult } from './apprunner-services.ts';
 export type { DecisiveAssumption, UncheckedFact } from './assumptions.ts';
 export {
+  areTolerated,
+  canBeAccepted,
+  findPassReason,
+  getBlockingRules,
+  isBlocker,
+  isFailingWarning,
+} from './blocking.ts';
+export {
   addForcedDeployments,
   buildFailedCheck,
   buildInterruptedCheck,
@@ -84,16 +92,7 @@ export type {
   UrlResult,
 } from './document.ts';
 export { type DatabaseResult, formatParameterOverrides } from './document.ts';
-export {
-  applyFailurePolicy,
-  areTolerated,
-  canBeAccepted,
-  type FailureOptions,
-  isFailingWarning,
-  isTolerated,
-  listBlockers,
-  REASON_PLACEHOLDER,
-} from './failure-policy.ts';
+export { applyFailurePolicy, REASON_PLACEHOLDER } from './failure-policy.ts';
 export { fromFindingResult, getFaults, omitFaults, toFindingResult } from './findings.ts';
 export { isGeneratedOutput, mapGeneratedIds } from './generated-ids.ts';
 export type { Investigation } from './investigation.ts';

@@ -55,6 +55,7 @@ function listWithheld({ local = {} }: ContainerTask): readonly UnavailableDepend
     withheld.map((name) => ({
       container,
       name: name.includes(' ') ? name : `the value of ${name}`,
+      isWithheld: true,
       reason: 'it is withheld, because it could reach a live system',
       hint: 'Give it a test value in overcast-cfn.yml or with --secrets-file.',
       placeholder: { kind: 'value', ...(!name.includes(' ') && { variable: name }) },

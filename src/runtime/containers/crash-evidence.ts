@@ -42,6 +42,8 @@ const ROUTINE_LINE = /^\s+(at |File "|from )|^ {4}|waiting for/i;
 const FINAL_LINES = 3;
 const MATCHED_LENGTH = 500;
 
+const DATABASE_SOCKET = /\.s\.PGSQL\.|mysqld?\.sock/;
+
 /**
  * Whether a dependency can be why a container failed. A fault of the program rules out all but the
  * volume that holds the program. A remote service must also show in the output of a container that
@@ -69,7 +71,7 @@ export function explainsOutput(
     );
   const complaint = isRemote || placeholder ? readComplaint(lines, hasExited) : [];
   if (lacksVariable(complaint, definition)) return false;
-  if (isQuoted(dependency, lines)) return true;
+  if (isQuoted(dependency, lines) || missesWithheld(dependency, lines)) return true;
   if (hasExited && complaint.some((line) => showsSymptom(line, 'missing-file', 'denied-file')))
     return false;
   if (showsProgramFault(lines, hasExited))
@@ -83,6 +85,19 @@ export function explainsOutput(
     selectFinal(lines, hasExited).some(
       (line) => told.includes(line) && (line.includes(name) || subject.test(line)),
     ) || told.some(isFailedRequest)
+  );
+}
+
+/** Whether the error is that of a client which has fallen back to a server on its own machine. */
+export function missesWithheld(
+  { isWithheld }: Pick<UnavailableDependency, 'isWithheld'>,
+  output: readonly string[],
+): boolean {
+  return (
+    isWithheld === true &&
+    quoteError(output).some(
+      (line) => showsSymptom(line, 'refused', 'unreachable-database') || DATABASE_SOCKET.test(line),
+    )
   );
 }
 

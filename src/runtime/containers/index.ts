@@ -72,6 +72,7 @@ export {
 } from './cpu-wait.ts';
 export {
   endsWithUnreachableHost,
+  missesWithheld,
   namesEmptyVariable,
   omitCodeFault,
   showsProgramFault,

@@ -4,6 +4,7 @@ import { listUnsetVariables, showsSymptom } from '../../base/messages/index.ts';
 import { findRejectedSetting } from './address-settings.ts';
 import { findServerLimit } from './backing/server-limits.ts';
 import { explainsOutput, isQuoted, namesEmptyVariable } from './crash-evidence.ts';
+import { missesWithheld } from './index.ts';
 import { listEmptyDatabases, toStandIns } from './stand-ins.ts';
 import type { ContainerExit, ContainerTask, UnavailableDependency } from './state.ts';
 import { describeEmptyDatabase } from './state.ts';
@@ -62,6 +63,7 @@ export function findMissingDependency(
     !owner?.tolerated?.includes(one.name) ||
     !definition ||
     one.symptom !== undefined ||
+    missesWithheld(one, logTail) ||
     (one.setsVariables === true && listUnsetVariables(quoteError(logTail)).length > 0) ||
     listUsedStandIns(quoteError(logTail), toStandIns([one], definition)).length > 0;
   const [first, ...rest] = all

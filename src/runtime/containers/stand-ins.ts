@@ -46,22 +46,24 @@ export function toStandIns(
   dependencies: readonly UnavailableDependency[],
   { name: container, environment, secrets }: ContainerDefinition,
 ): readonly TaskStandIn[] {
-  return dependencies
-    .filter((one) => (one.container ?? container) === container)
-    .flatMap((dependency): readonly TaskStandIn[] => {
-      const { name, placeholder, setsVariables, emptyVariables } = dependency;
-      const containerVariables = [...environment, ...secrets].map((one) => one.name);
-      const common = { name, container, dependency, containerVariables };
-      if (emptyVariables) return [{ ...common, kind: 'value' }];
-      if (placeholder !== undefined) return [{ ...common, ...placeholder }];
-      const kind = setsVariables ? 'value' : 'service';
-      const variables = [
-        ...environment.filter(({ value }) => String(value).includes(name)),
-        ...[...environment, ...secrets].filter((one) => name.split(' ').includes(one.name)),
-      ];
-      if (variables.length === 0) return [{ ...common, kind }];
-      return variables.map((one) => ({ ...common, kind, variable: one.name }));
-    });
+  const own = dependencies.filter((one) => (one.container ?? container) === container);
+  const withheld = own.flatMap((one) => (one.isWithheld && one.placeholder?.variable) || []);
+  return own.flatMap((dependency): readonly TaskStandIn[] => {
+    const { name, placeholder, setsVariables, emptyVariables } = dependency;
+    const containerVariables = [
+      ...new Set([...[...environment, ...secrets].map((one) => one.name), ...withheld]),
+    ];
+    const common = { name, container, dependency, containerVariables };
+    if (emptyVariables) return [{ ...common, kind: 'value' }];
+    if (placeholder !== undefined) return [{ ...common, ...placeholder }];
+    const kind = setsVariables ? 'value' : 'service';
+    const variables = [
+      ...environment.filter(({ value }) => String(value).includes(name)),
+      ...[...environment, ...secrets].filter((one) => name.split(' ').includes(one.name)),
+    ];
+    if (variables.length === 0) return [{ ...common, kind }];
+    return variables.map((one) => ({ ...common, kind, variable: one.name }));
+  });
 }
 
 /** After a preStart command, the user has stated what a database holds. */

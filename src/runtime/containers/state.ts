@@ -477,6 +477,8 @@ export interface UnavailableDependency {
   readonly symptom?: string;
   /** Whether it is reached over the network. It then explains only a crash that shows a failed request. */
   readonly isRemote?: true;
+  /** Set for a value that could reach a live system. Without it, a client tries this machine. */
+  readonly isWithheld?: true;
   /** Set for a server that would run here, but has not started. */
   readonly isUnstarted?: true;
   /** The database or cache that starts once a command has its user and password. */

@@ -96,6 +96,8 @@ const DATA_WORD =
 /** Only these variables reach a database over HTTP. Another URL beside such a word is a website, as in `DB_ADMIN_URL`. */
 const HTTP_DATA_NAME =
   /(^|_)(ELASTIC_?SEARCH|OPEN_?SEARCH|CLICKHOUSE|COUCH_?DB|INFLUX_?DB|DATABASE|DB)_(UR[LI]|HOST|ENDPOINT|NODE)S?$/;
+const DATA_CLIENT =
+  /\b(psql|pg_\w+|mysql\w*|mariadb|mongo\w*|(redis|valkey)-cli)\b[^;|&]* (-h|--host)[ =]?$/;
 const LOGIN_FIELD = /(?<![a-z])(password|pwd|dbname|database|initial catalog)["']?\s{0,9}[=:]/i;
 const URL = /(?<![a-z\d+.:-])([a-z][a-z\d+.:-]{0,40}):\/\/[^\s"']+/gi;
 
@@ -112,7 +114,12 @@ export function listLiveHosts(words: string, value: string): readonly string[] {
     if (own.some(([, scheme = '']) => /^(http|ws)s?$/.test(scheme)))
       return HTTP_DATA_NAME.test(words);
     const isNamed = DATA_WORD.test(words) && !SETTING_WORD.test(words) && !MAILBOX_WORD.test(words);
-    return isNamed || LOGIN_FIELD.test(text) || /jdbc:|@tcp\(/.test(text);
+    // An option or a key inside the value names it as a variable would.
+    const before = text.slice(0, text.indexOf(host)).slice(-NEARBY_LENGTH);
+    const label = /([\w.-]+)["']?\s?[=: ]\s?["']?$/.exec(before)?.[1] ?? '';
+    const key = label.toUpperCase().replace(/\W/g, '_');
+    const isLabeled = (DATA_WORD.test(key) && ADDRESS_WORD.test(key)) || DATA_CLIENT.test(before);
+    return isNamed || isLabeled || LOGIN_FIELD.test(text) || /jdbc:|@tcp\(/.test(text);
   });
 }
 

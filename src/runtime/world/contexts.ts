@@ -103,7 +103,10 @@ export function createEcsContext(
       existsOnAws: (physicalId: string) => isExistingResource(world, physicalId),
       // A base records the fault, so that an update of the secret does not bring it back.
       canBeFilled: (arn: string, service: ServiceArn) =>
-        !world.base?.isDeploying && isEarlierSecret(world, arn, findServiceStack(world, service)),
+        // A container needs the value.
+        world.kind === 'simulation' &&
+        !world.base?.isDeploying &&
+        isEarlierSecret(world, arn, findServiceStack(world, service)),
       isDeployingCluster: (name: string) => isDeployingCluster(world, key, name),
       listPlaceholders: () =>
         Object.values(world.engine.stacks).flatMap(({ model }) => model.invented ?? []),

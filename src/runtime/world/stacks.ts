@@ -38,11 +38,10 @@ export function findServiceStack({ engine }: World, service: ServiceArn): Stack 
 
 /** Whether a separate deployment created the secret. An update of it can discard what was filled in. */
 export function isEarlierSecret(
-  { engine, kind }: World,
+  { engine }: World,
   arn: string,
   reader: Stack | undefined,
 ): boolean {
-  if (kind !== 'simulation') return false; // A container needs the value.
   const stacks = Object.values(engine.stacks);
   const owner = stacks.find((stack) =>
     listPhysicalResources(stack).some(

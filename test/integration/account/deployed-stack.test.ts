@@ -205,6 +205,20 @@ testScenarios({
     },
     fault: { result: 'fails', says: /STACK-DRIFTED: Service was deleted/ },
   },
+  'a deleted cluster that gets a service': {
+    arrange({ template, account, service }, isFaulty) {
+      const clusterName = 'web-Cluster-Mn12Bv34Cx56';
+      const Cluster = { Type: 'AWS::ECS::Cluster' };
+      account.stacks['web'] = {
+        template: { Resources: { Cluster } },
+        ids: { Cluster: clusterName },
+      };
+      account.clusters.push({ clusterName, status: isFaulty ? 'INACTIVE' : 'ACTIVE' });
+      template.Resources.Cluster = Cluster;
+      service.Cluster = { Ref: 'Cluster' };
+    },
+    fault: { result: 'fails', says: /STACK-DRIFTED: Cluster was deleted/ },
+  },
   'a deleted log group': {
     arrange(setup, isFaulty) {
       addOwnLogs(setup);

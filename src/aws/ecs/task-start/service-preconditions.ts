@@ -73,20 +73,25 @@ export function findDisputedFailures(
   );
 }
 
-/** Finds what stops the tasks of a service unless somebody fills in a secret of an earlier stack. */
+/**
+ * Finds what stops the tasks of a service unless somebody fills in the secret.
+ *
+ * @param fillable - The secrets that somebody can fill in. The others of them count as filled
+ */
 export function findUnfilledSecrets(
   context: EcsContext,
   service: ServiceState,
+  secret: string,
+  fillable: readonly string[],
 ): readonly PreconditionFailure[] {
-  const { canBeFilled, waiveTaskFault, ...strict } = context.account;
-  const check = (account: EcsContext['account']) =>
+  const { waiveTaskFault, ...strict } = context.account;
+  const check = (canBeFilled: (arn: string) => boolean) =>
     checkServicePreconditions(
-      { ...context, account, record: createRecord() },
+      { ...context, account: { ...strict, canBeFilled }, record: createRecord() },
       { ...service, desiredCount: 1 },
     );
-  const failures = check(strict);
-  if (failures.length === 0 || canBeFilled === undefined) return [];
-  const others = check({ ...strict, canBeFilled });
+  const failures = check((arn) => arn !== secret && fillable.includes(arn));
+  const others = failures.length === 0 ? [] : check((arn) => fillable.includes(arn));
   return failures.filter(({ text }) => !others.some((other) => other.text === text));
 }
 

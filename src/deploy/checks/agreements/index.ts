@@ -161,6 +161,8 @@ function toFinding(
     logicalId: service.resource.logicalId,
     ...(owner.stack !== service.stack && { locatedIn: owner.stack.stackName }),
     ...(constructPath && { constructPath }),
+    // The application can read a variable under another name, or do without it.
+    ...(old.kind !== 'variable' && { harm: 'image', facts: { isFromDockerfile: true } }),
     key: `${id} ${old.kind} ${(next ?? old).value}`,
     title: `Container ${name} ${task}, but ${application}`,
     where: { ...(account.findTemplate(owner.stack)?.locate(path) ?? source), path },

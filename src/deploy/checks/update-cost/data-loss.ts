@@ -1,3 +1,4 @@
+import type { LogicalId } from '../../../base/common/index.ts';
 import { jsonEquals } from '../../../base/common/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
 import { computeChanges, type ResourceChange } from '../../../cloudformation/change-sets/index.ts';
@@ -8,7 +9,15 @@ import {
   type ResourceModel,
   SNAPSHOT_TYPES,
 } from '../../../input/language/index.ts';
-import { canReplace, describeInitialData, holdsData, isDecidedByUpdate } from './stateful-types.ts';
+import {
+  canReplace,
+  describeInitialData,
+  findStoreKind,
+  holdsData,
+  isDecidedByUpdate,
+  isLogBucket,
+  isRestored,
+} from './stateful-types.ts';
 import {
   createCostWarning,
   findFalseCondition,
@@ -63,12 +72,15 @@ function describeRemoval(
   const advice =
     successor === undefined
       ? check
-      : `${successor.logicalId} ${describeInitialData(successor)}. ${keep}`;
+      : `${successor.logicalId} ${describeInitialData(successor)}. ${successor.type === type ? keep : 'Migrate the data.'}`;
+  const excuse =
+    successor === undefined ? policy === 'Retain' && NO_SUCCESSOR : findRestore(successor, policy);
   return createCostWarning(transition, logicalId, {
     code: 'DATA-LOSS',
     title: `The update removes ${logicalId} (${type}) ${effect}`,
     hint: `${cause}${describePolicy('DeletionPolicy', policy)} ${advice}`,
     locatedAt: condition === undefined ? successor?.logicalId : logicalId,
+    ...rateLoss(transition, logicalId, excuse),
   });
 }
 
@@ -103,8 +115,34 @@ function describeReplacement(
         : `Changing ${names.join(' and ')} may replace ${subject} and lose its data`,
       hint: hint.join(' '),
       property: names.slice(0, 1),
+      ...rateLoss(
+        transition,
+        logicalId,
+        isCertain ? findRestore(next, getReplacePolicy(next)) : 'the replacement is not certain',
+      ),
     }),
   ];
+}
+
+/** The excuse of a removal that loses nothing, as far as its own stack shows. */
+export const NO_SUCCESSOR = 'the resource is retained, and nothing takes its place';
+
+function rateLoss(
+  { before }: StackTransition,
+  logicalId: LogicalId,
+  excuse: string | false,
+): Pick<Finding, 'harm' | 'excuse'> {
+  if (findStoreKind(before.resources[logicalId]?.type ?? '') === undefined) return {};
+  const reason = isLogBucket(before, logicalId) ? 'the bucket holds only logs' : excuse;
+  return { harm: 'data-loss', ...(reason && { excuse: reason }) };
+}
+
+function findRestore(next: ResourceModel, policy: string): string | false {
+  return (
+    isRestored(next) &&
+    policy !== 'Delete' &&
+    'the old data is kept, and the new resource is restored'
+  );
 }
 
 /** A completed update overrides the change set, which cannot evaluate conditions or references. */
@@ -136,13 +174,17 @@ function matchSuccessors(
 ): ReadonlyMap<ResourceModel, ResourceModel> {
   const pairs = removed.flatMap((old) =>
     added
-      .filter(({ type }) => type === old.type)
+      .filter(({ type }) => (findStoreKind(type) ?? type) === (findStoreKind(old.type) ?? old.type))
       .map((next) => {
         const names = Object.keys({ ...old.properties, ...next.properties });
         const changed = names.filter(
           (name) => !jsonEquals(old.properties[name], next.properties[name]),
         );
-        return { old, next, distance: changed.length };
+        return {
+          old,
+          next,
+          distance: old.type === next.type ? changed.length : Number.MAX_SAFE_INTEGER,
+        };
       }),
   );
   const successors = new Map<ResourceModel, ResourceModel>();

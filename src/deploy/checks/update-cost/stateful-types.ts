@@ -1,4 +1,6 @@
+import { getAtPath, type Path } from '../../../base/common/index.ts';
 import type { ResourceChange } from '../../../cloudformation/change-sets/index.ts';
+import type { Stack } from '../../../cloudformation/engine/index.ts';
 import type { ResourceModel } from '../../../input/language/index.ts';
 
 /** Most of the types that `@aws-cdk/aws-service-spec` marks as stateful, and image repositories. */
@@ -95,8 +97,52 @@ const RESTORE_PROPERTIES = [
 export function describeInitialData({ type, properties }: ResourceModel): string {
   if (type === 'AWS::SecretsManager::Secret') return 'does not get the current secret value';
   if (type === 'AWS::KMS::Key') return 'cannot decrypt what the old key encrypted';
-  const source = RESTORE_PROPERTIES.find((name) => (properties[name] ?? '') !== '');
+  const source = findRestoreSource(properties);
   return source === undefined
     ? 'starts empty, so the application no longer sees its data'
     : `starts with only the data from its ${source}`;
+}
+
+/** The kinds of store whose loss blocks a change. Caches, queues, secrets and logs are not among them. */
+const PRIMARY_STORES: { readonly [kind: string]: RegExp } = {
+  database: /::(RDS|DocDB|Neptune|Redshift|MemoryDB)::/,
+  table: /::DynamoDB::/,
+  'file system': /::(EFS|FSx)::/,
+  bucket: /::S3::/,
+  'user pool': /::Cognito::/,
+};
+
+/** For a resource that holds data, returns the kind of store if it is a primary one. */
+export function findStoreKind(type: string): string | undefined {
+  return Object.keys(PRIMARY_STORES).find((kind) => PRIMARY_STORES[kind]?.test(type));
+}
+
+/** Where a resource names the bucket that gets its logs. */
+const LOG_SETTINGS: { readonly [type: string]: Path } = {
+  'AWS::CloudFront::Distribution': ['DistributionConfig', 'Logging'],
+  'AWS::CloudTrail::Trail': ['S3BucketName'],
+  'AWS::EC2::FlowLog': ['LogDestination'],
+  'AWS::ElasticLoadBalancingV2::LoadBalancer': ['LoadBalancerAttributes'],
+  'AWS::S3::Bucket': ['LoggingConfiguration'],
+};
+
+/** Whether a stack sends logs to a bucket, and gives it to no application or other stack. */
+export function isLogBucket({ resources, outputs }: Stack, logicalId: string): boolean {
+  const { type, physicalId } = resources[logicalId] ?? {};
+  if (type !== 'AWS::S3::Bucket' || !physicalId) return false;
+  const names = (value: unknown): boolean => JSON.stringify(value ?? null).includes(physicalId);
+  const others = Object.values(resources).filter((one) => one.logicalId !== logicalId);
+  return (
+    others.some((one) => names(getAtPath(one.properties, LOG_SETTINGS[one.type] ?? ['']))) &&
+    !others.some((one) => /::(ECS|AppRunner|Lambda)::/.test(one.type) && names(one.properties)) &&
+    !names(outputs)
+  );
+}
+
+export function isRestored({ properties }: ResourceModel): boolean {
+  return findRestoreSource(properties) !== undefined;
+}
+
+function findRestoreSource(properties: ResourceModel['properties']): string | undefined {
+  return RESTORE_PROPERTIES.find((name) => (properties[name] ?? '') !== '');
 }

@@ -43,7 +43,7 @@ export function listOwned(
 
 export interface CostWarning
   extends Pick<RawFinding, 'code' | 'title' | 'hint'>,
-    Partial<Pick<RawFinding, 'evidence' | 'severity' | 'key'>> {
+    Partial<Pick<RawFinding, 'evidence' | 'severity' | 'key' | 'harm' | 'excuse'>> {
   /** The resource to point to, if it is not the subject. */
   readonly locatedAt?: LogicalId | undefined;
   /** The property to change. */

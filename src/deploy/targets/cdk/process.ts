@@ -29,6 +29,8 @@ export interface CommandOptions {
   readonly pipes?: OutputPipes | undefined;
   /** Receives each line of output, without secrets from the environment. */
   onLine?(text: string): void;
+  /** Masks whole secrets first, because a label such as `PASSWORD=` hides only one word. */
+  maskKnown?(text: string): string;
 }
 
 export interface CommandFailure {
@@ -63,7 +65,17 @@ export async function runShellCommand(
 
 export async function captureShellCommand(
   command: string,
-  { directory, variables, shell, timeoutMs, showsOutput, signal, pipes, onLine }: CommandOptions,
+  {
+    directory,
+    variables,
+    shell,
+    timeoutMs,
+    showsOutput,
+    signal,
+    pipes,
+    onLine,
+    maskKnown = String,
+  }: CommandOptions,
 ): Promise<CommandEnd> {
   throwIfAborted();
   // In its own process group, the command can be stopped with all that it started.
@@ -78,7 +90,7 @@ export async function captureShellCommand(
   const streams = pipes?.read() ?? [child.stdout, child.stderr].filter((one) => one !== null);
   const secrets = listSecretValues(variables);
   const toLines = (text: string): readonly string[] =>
-    maskOutput(stripVTControlCharacters(text), secrets)
+    maskOutput(maskKnown(stripVTControlCharacters(text)), secrets)
       .split(/\r?\n/)
       .filter((line) => line.trim() !== '');
   let output = '';

@@ -14,7 +14,7 @@ import {
   canBeAccepted,
   exemptEntry,
   type FindingResult,
-  listBlockers,
+  isBlocker,
   listUncheckedEntries,
   REASON_PLACEHOLDER,
   type ResultDocument,
@@ -38,7 +38,10 @@ export async function applyAcceptances(
     return result;
   const config = readProjectConfig(files.directory, { file: request.config });
   const given = config?.acceptances ?? [];
-  const blockers = listBlockers(result, { ...request, stopsOutages: true });
+  const blockers = {
+    findings: result.diagnosis.filter((one) => isBlocker(one, result)),
+    entries: listUncheckedEntries(result).filter(({ waiver }) => result.strict && !waiver),
+  };
   if (given.length + blockers.findings.length + blockers.entries.length === 0) return result;
 
   const { identifyFinding, identifyEntry, hidesStack } = (

@@ -36,13 +36,14 @@ export async function concludeCheck(
     request.describesInputs ? all.flatMap((one) => describeInputs(one, getJudged)) : [],
   );
   const { checklist, summary } = await fillChecklist(project, reports, result, getJudged);
+  const complete = applyFailurePolicy(
+    { ...result, checklist, project: { ...summarizeProject(project, getJudged), ...summary } },
+    request,
+  );
+  const accepted = await applyAcceptances(complete, project, getJudged);
   const summarized = {
-    ...applyFailurePolicy(await applyAcceptances({ ...result, checklist }, project, getJudged), {
-      ...request,
-      stopsOutages: true,
-    }),
+    ...(accepted === complete ? complete : applyFailurePolicy(accepted, request)),
     stacks: result.stacks.map((one) => (inputs.has(one) ? { ...one, ...inputs.get(one) } : one)),
-    project: { ...summarizeProject(project, getJudged), ...summary },
   };
   return qualifyUnchanged(await addChangedImages(summarized, project));
 }

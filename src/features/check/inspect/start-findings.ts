@@ -68,7 +68,14 @@ async function locateStart(
       stacks.find(({ stackName }) => stackName === name) ??
       stacks.find(({ stackName }) => omitSuffixes(stackName) === omitSuffixes(name))
     )?.stackName ?? service.stackName;
-  return listFindings(tried).map(({ locatedIn, ...finding }) =>
+  // A failure can follow from a withheld variable even if its error does not show that.
+  const withheld = start.findings
+    .filter(({ code }) => code === 'VARIABLE-WITHHELD' && judgment.kind !== 'healthy')
+    .map(
+      (one) =>
+        ({ ...toFindingResult(one), severity: 'note', stackName: rename(one.stackName) }) as const,
+    );
+  const findings = listFindings(tried).map(({ locatedIn, ...finding }) =>
     maskNoEchoDeep({
       ...finding,
       stackName: rename(finding.stackName),
@@ -80,6 +87,7 @@ async function locateStart(
         }),
     }),
   );
+  return [...findings, ...withheld];
 }
 
 /** A fix without a file changes the file of its finding, which a changed line replaces. */
@@ -292,5 +300,5 @@ function describeStandIn({ kind, name, variable }: TaskStandIn): string {
     service: 'the host',
   };
   // A name with a space is a noun phrase already.
-  return `${name.includes(' ') ? name : `${noun[kind]} ${name}`}${variable === undefined ? '' : ` (${variable})`}`;
+  return `${name.includes(' ') ? name : `${noun[kind]} ${name}`}${variable === undefined || name.endsWith(variable) ? '' : ` (${variable})`}`;
 }

@@ -16,6 +16,11 @@ import { chooseTestShell } from './test-shell.ts';
 export type TestEnd = Pick<TestResult, 'status' | 'reason' | 'exitCode' | 'output'>;
 type TestInputs = ReturnType<typeof collectTestInputs>;
 
+interface OutputReader {
+  onLine(text: string): void;
+  maskKnown(text: string): string;
+}
+
 const DEFAULT_TIMEOUT_MS = 10 * MINUTE_MS;
 /** A longer delay would overflow the timer. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
@@ -24,7 +29,7 @@ export async function executeTest(
   { test, testTimeoutMs = DEFAULT_TIMEOUT_MS }: Pick<ResolvedDeploy, 'test' | 'testTimeoutMs'>,
   inputs: TestInputs,
   interrupt: AbortSignal,
-  onLine: (text: string) => void,
+  reader: OutputReader,
 ): Promise<TestEnd> {
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), Math.min(testTimeoutMs, MAX_TIMEOUT_MS));
@@ -32,7 +37,7 @@ export async function executeTest(
   const running =
     typeof test === 'function'
       ? callTest(test, inputs, signal)
-      : runTestCommand(test ?? '', inputs, signal, onLine);
+      : runTestCommand(test ?? '', inputs, signal, reader);
   const end = await running.finally(() => clearTimeout(timer));
   const { output } = end;
   if (interrupt.aborted) return { status: 'interrupted', reason: 'was interrupted', output };
@@ -63,7 +68,7 @@ async function runTestCommand(
   command: string,
   { env, stacks, withheld }: TestInputs,
   signal: AbortSignal,
-  onLine: (text: string) => void,
+  reader: OutputReader,
 ): Promise<TestEnd> {
   const folder = await mkdtemp(join(tmpdir(), getRunPrefix()));
   try {
@@ -75,14 +80,14 @@ async function runTestCommand(
       OVERCAST_CFN_OUTPUTS: file,
     };
     const { shell, warning } = chooseTestShell(command, variables);
-    if (warning) onLine(warning);
+    if (warning) reader.onLine(warning);
     const { reason, exitCode, lines } = await captureShellCommand(command, {
       directory: '.',
       variables,
       shell,
       signal,
       pipes: openOutputPipes(),
-      onLine,
+      ...reader,
     });
     return {
       status: reason === undefined ? 'passed' : 'failed',

@@ -106,9 +106,10 @@ async function runSmokeTest(
     const logs = await recordLogs(tx.workspace, world, reading.signal);
     const startedAtMs = Date.now();
     const endWatch = watchExits(waiter, stacks, startedAtMs);
-    const end = await executeTest(request, inputs, signal, (text) =>
-      request.note?.(`test | ${mask([text])}`),
-    );
+    const end = await executeTest(request, inputs, signal, {
+      onLine: (text) => request.note?.(`test | ${mask([text])}`),
+      maskKnown: (text) => maskContainerOutput([text], world).join(''),
+    });
     const seconds = (Date.now() - startedAtMs) / SECOND_MS;
     request.note?.(`The test ${end.reason ?? 'has ended'}`, 'detail');
     if (!signal.aborted) await sleep(AFTERMATH_MS).then(endWatch).then(flush);

@@ -24,6 +24,10 @@ export function findImagePusher(files: ProjectFiles, image: string): string | un
   )?.file;
 }
 
+export function pushesImage(command: ProjectCommand): boolean {
+  return listPushed(command).length > 0;
+}
+
 function listPushed(command: ProjectCommand): readonly Pushed[] {
   const { words, origins, action } = command;
   const all = words.map((text, index) => ({ text, origins: origins[index] ?? [] }));

@@ -1,7 +1,12 @@
 // Prints the findings of a check: what is wrong, the user's own line, and what to do.
 
 import type { FindingResult, ProjectSources, ResultDocument } from '../../result/index.ts';
-import { isFailingWarning } from '../../result/index.ts';
+import {
+  findPassReason,
+  getBlockingRules,
+  isBlocker,
+  isFailingWarning,
+} from '../../result/index.ts';
 import { renderProblem, summarizeProblem } from '../finding-text.ts';
 import { omitRepeatedCode } from '../fix-text.ts';
 import { createPaint } from '../paint.ts';
@@ -38,11 +43,19 @@ export function renderProblemBlocks(result: ResultDocument, options: CheckOption
   const fixes = new Set<string>();
   const blocks = omitRepeatedCode(problems.map(([first]) => first)).map((first, index) => {
     const stack = result.stacks.find((one) => one.stackName === first.stackName);
-    return renderProblem([first, ...(problems[index]?.slice(1) ?? [])], {
+    const lines = renderProblem([first, ...(problems[index]?.slice(1) ?? [])], {
       ...createRenderContext(options, stack?.startedAt ?? null),
       fixes,
       namesStack: stack !== undefined && needsTotals(result),
     });
+    const reason =
+      verbose &&
+      first.severity !== 'note' &&
+      !isBlocker(first, result) &&
+      findPassReason(first, getBlockingRules(result));
+    return reason
+      ? [...lines, ...wrapText(`Does not block: ${reason}`, 2, options.width, 2)]
+      : lines;
   });
   return {
     blocks: [

@@ -2,9 +2,10 @@ import { parseDurationMs } from '../../../base/common/index.ts';
 import type { FindingResult, ResultDocument, StackResult, TestResult } from '../../result/index.ts';
 import {
   areTolerated,
+  findPassReason,
+  getBlockingRules,
   getCombinedVerdict,
   isFailingWarning,
-  isTolerated,
   mapCauses,
 } from '../../result/index.ts';
 import { describeEntry, listShownEntries } from '../checklist-text.ts';
@@ -175,9 +176,9 @@ function toOutcome(
   result: ResultDocument,
 ): Pick<TestCase, 'failure' | 'output'> {
   const isFailing = (finding: FindingResult) =>
-    !isTolerated(finding, result.base?.onlyNew) &&
-    (finding.severity === 'error' ||
-      (finding.severity === 'warning' && isFailingWarning(finding, result)));
+    finding.severity === 'error'
+      ? findPassReason(finding, getBlockingRules(result)) === undefined
+      : isFailingWarning(finding, result);
   const errors = findings.filter(isFailing);
   const others = findings.filter((finding) => !isFailing(finding));
   const [first] = errors;

@@ -103,14 +103,19 @@ function guardContainer(
   const isKept = ({ name }: { readonly name: string }): boolean => !live.includes(name);
 
   let hasLiveCommand = false;
-  const guardWord = (word: string): string => {
-    const parts = isTyped(worlds, spec, word) ? [] : listLive('', readText(word));
+  const guardWord = (word: string, index: number, words: readonly string[]): string => {
+    // The value of an option follows the words that say what it is.
+    const lead = words[index - 1]?.startsWith('-') ? `${words.slice(0, index).join(' ')} ` : '';
+    const text = readText(word);
+    const parts = (isTyped(worlds, spec, word) ? [] : listLive('', lead + text)).filter(
+      (part) => !lead || text.toLowerCase().includes(part.toLowerCase()),
+    );
     if (parts.length === 0) return word;
     hasLiveCommand = true;
     const hide = (text: string): string =>
       text.replace(new RegExp(parts.map(escapeRegExp).join('|'), 'gi'), WITHHELD);
     const rest = hide(word);
-    return listLive('', readText(rest)).length > 0 ? rest.replace(PLACEHOLDER, WITHHELD) : rest;
+    return hide(readText(rest)) !== readText(rest) ? rest.replace(PLACEHOLDER, WITHHELD) : rest;
   };
   const { entryPoint, command, healthCheck } = definition;
   const guarded: ContainerDefinition = {

@@ -229,7 +229,7 @@ for (const { env, why } of engines) {
 }
 
 function lacksImage(why: string): RuntimeChoice {
-  return { kind: 'simulation', why, fallback: 'image-unavailable' };
+  return { kind: 'simulation', why, isFallback: true, fallback: 'image-unavailable' };
 }
 
 async function choose(

@@ -82,7 +82,7 @@ export const emptyRepositoryRule: LintRule = {
 
 function toEmptyRepositoryProblem({ service, repository, problem }: Use): LintProblem {
   const sharedCause = { key: repository.name, effect: service };
-  return { ...problem, facts: { creationFault: 'contents', sharedCause } };
+  return { ...problem, harm: 'manual-step', facts: { creationFault: 'contents', sharedCause } };
 }
 
 /** A repository has its own stack so that images can be pushed in between, so this is one note. */

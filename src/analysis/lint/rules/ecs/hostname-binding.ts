@@ -1,4 +1,4 @@
-import { findHostnameFault } from '../../../../input/images/index.ts';
+import { describeImageHarm, findHostnameFault } from '../../../../input/images/index.ts';
 import { listServiceTasks, toInferredProblem } from '../../inferred-containers.ts';
 import type { LintRule } from '../../rule.ts';
 
@@ -17,7 +17,9 @@ export const hostnameBindingRule: LintRule = {
         if (!isRequired || healthCheck !== undefined) return [];
         const neighbors = containers.map((one) => one.spec).filter((other) => other !== spec);
         const fault = findHostnameFault(spec, neighbors, onFargate);
-        return fault === undefined ? [] : toInferredProblem(fault, path);
+        return fault === undefined
+          ? []
+          : { ...toInferredProblem(fault, path), ...describeImageHarm(spec.profile) };
       }),
     ),
 };

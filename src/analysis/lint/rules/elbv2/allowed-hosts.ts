@@ -6,7 +6,7 @@ import {
   type JsonValue,
   splitIntoParts,
 } from '../../../../base/common/index.ts';
-import { findHostList } from '../../../../input/images/index.ts';
+import { describeImageHarm, findHostList } from '../../../../input/images/index.ts';
 import { listTargetContainers, type TargetContainer } from '../../inferred-containers.ts';
 import type { LintContext, LintProblem, LintRule } from '../../rule.ts';
 
@@ -49,6 +49,7 @@ function checkTarget(
   return {
     path: [...path, ...(index < 0 ? ['Image'] : ['Environment', index, 'Value'])],
     key: variable,
+    ...describeImageHarm(spec.profile),
     title: `Container ${spec.name} may reject the load balancer's health checks, because ${variable} lists only names`,
     evidence: [
       {

@@ -2,7 +2,7 @@
 
 import { getPolicy, isFindingCode, omitSuffixes } from '../../../../base/findings/index.ts';
 import { NO_TASK_REASONS } from '../../../../deploy/pipeline/coverage.ts';
-import type { ServiceStart } from '../../../../deploy/requests/index.ts';
+import type { ServiceId, ServiceStart } from '../../../../deploy/requests/index.ts';
 import {
   type AreaCoverage,
   type FindingResult,
@@ -108,17 +108,28 @@ function coverIdleStarts(coverage: AreaCoverage, all: readonly TriedService[]): 
   return { area, reasons, status: reasons.length > 0 ? 'partial' : 'checked' };
 }
 
-/** Adds to the failed stacks of a creation what follows from their files. */
+/**
+ * Adds to the failed stacks of a creation what follows from their files.
+ *
+ * @param unobserved - The services whose containers did not run, and so refute no warning
+ */
 export function applySimulation(
   result: ResultDocument,
   simulated: readonly FindingResult[],
+  unobserved: readonly ServiceId[],
 ): ResultDocument {
   const failed = listFailedStacks(result);
   const roots = result.stacks.filter(({ parent }) => parent === null);
+  const isUnrefuted = (finding: FindingResult): boolean => {
+    const { services = [] } = roots.find((one) => one.stackName === finding.stackName) ?? {};
+    const isUnobserved = ({ logicalId }: { readonly logicalId: string | null }): boolean =>
+      unobserved.some((one) => one.stackName === finding.stackName && one.logicalId === logicalId);
+    return finding.harm !== undefined && services.length > 0 && services.every(isUnobserved);
+  };
   const hidden = simulated.filter(
     (one) =>
-      failed.includes(findOwningStack(one, roots)) &&
-      followsFromFiles(one) &&
+      (isUnrefuted(one) ||
+        (failed.includes(findOwningStack(one, roots)) && followsFromFiles(one))) &&
       !result.diagnosis.some((other) => isSameFinding(one, other)),
   );
   const faulty = hidden.flatMap((one) =>

@@ -10,6 +10,7 @@ import {
 import {
   endsWithUnreachableHost,
   listNamedStandIns,
+  missesWithheld,
   omitCodeFault,
   selectBlamedStandIns,
   showsProgramFault,
@@ -135,6 +136,7 @@ function listNewNeeds(failure: StartFailure, change: Start, base: Start): readon
   const lacksVariable = listUnsetVariables(quoteError(failure.output)).length > 0;
   const isRead = (one: TaskStandIn): boolean =>
     (named.includes(one) && (one.kind === 'secret' || one.kind === 'value')) ||
+    missesWithheld(one.dependency ?? {}, failure.output) ||
     (lacksVariable && one.dependency?.setsVariables === true);
   const suspects = listSuspects(failure, change).filter((one) => isOwn(one) || isRead(one));
   if (suspects.length > 0 || STAGES[failure.kind] <= STAGES.start || isProgramFault(failure))

@@ -31,7 +31,7 @@ import { reportUnusable } from '../../open/unchecked.ts';
 import { applySimulation, applyStarts } from '../results/apply-starts.ts';
 import { createGroupDeployer, runGroup } from '../update/run-group.ts';
 import type { GroupUpdater, UpdatedStacks } from '../update/update-group.ts';
-import { type CheckedService, isProven } from './checked-service.ts';
+import { type CheckedService, findAwaited, hasStarted, isProven } from './checked-service.ts';
 import { type ComparedStarts, compareStarts, observeBaseCalls } from './compare-starts.ts';
 import {
   listFailedStacks,
@@ -88,7 +88,7 @@ export function createGroupStarter(
       ? await repeatUpdate(selections, services, context, (options) =>
           runGroup(run.stacks, (rest) => updater.update(group, rest, options)),
         )
-      : await addHiddenFindings(run, context);
+      : await addHiddenFindings(run, services, context);
     return outcomes.map((outcome) => ({
       ...outcome,
       ...applyStarts(outcome.result, services, assumptions),
@@ -195,12 +195,20 @@ async function repeatUpdate(
   return listCalls(base).length > 0 ? simulate(base) : outcomes;
 }
 
-/** A stack that fails in Docker also gets the findings of a simulation in which its containers work. */
+/**
+ * A stack that fails in Docker also gets the findings of a simulation in which its containers work.
+ * A service whose containers never ran keeps what the files show about them.
+ */
 async function addHiddenFindings(
   { stacks, outcomes }: GroupRun,
+  services: readonly CheckedService[],
   { command, shared, localScenario: scenario }: OpenedEnvironment,
 ): Promise<readonly Outcome[]> {
-  if (outcomes.every(({ result }) => listFailedStacks(result).length === 0)) return outcomes;
+  const unobserved = services.flatMap(({ service, tried }) =>
+    tried && (findAwaited(tried) || !hasStarted(tried.start)) ? service : [],
+  );
+  const hasFailed = outcomes.some(({ result }) => listFailedStacks(result).length > 0);
+  if (!hasFailed && unobserved.length === 0) return outcomes;
   const request = {
     ...omitProgress(shared, 'interruptible'),
     runtime: 'simulation',
@@ -214,7 +222,7 @@ async function addHiddenFindings(
   const found = simulated.flatMap(({ result }) => result.diagnosis);
   return outcomes.map((outcome) => ({
     ...outcome,
-    result: applySimulation(outcome.result, found),
+    result: applySimulation(outcome.result, found, unobserved),
   }));
 }
 

@@ -1,0 +1,115 @@
+// Weighs the harm that a deployment has found against what only the project and its base show.
+
+import { getMember, isGuess, jsonEquals, toObject } from '../../../../base/common/index.ts';
+import { toForwardSlashes } from '../../../../base/host/index.ts';
+import { NO_SUCCESSOR } from '../../../../deploy/checks/update-cost/data-loss.ts';
+import { isDeployed } from '../../../../deploy/outcomes/stack-outcome.ts';
+import type { StackTarget } from '../../../../deploy/targets/targets.ts';
+import {
+  findTimelyPush,
+  findTimelySecret,
+  type ProjectFiles,
+} from '../../../../input/discovery/index.ts';
+import {
+  type FindingResult,
+  findOwningStack,
+  type ResultDocument,
+} from '../../../../output/result/index.ts';
+import type { AccountAnnotator } from '../annotate.ts';
+
+interface Versions {
+  readonly head: readonly StackTarget[];
+  readonly base: readonly StackTarget[];
+}
+
+export const weighHarm: AccountAnnotator = ({ result, group }, { getBaseStacks }, { loaded }) => {
+  if (group === undefined || !result.diagnosis.some(({ harm }) => harm)) return undefined;
+  const versions = { head: group.stacks, base: getBaseStacks?.(group) ?? [] };
+  return (finding) => {
+    if (!finding.introduced || finding.severity === 'error') return finding;
+    if (finding.harm === 'data-loss') return weighLoss(finding, result, versions);
+    if (finding.harm === 'image') return confirmDockerfile(finding, versions);
+    return finding.harm && !finding.excuse ? weighStep(finding, loaded.files, versions) : finding;
+  };
+};
+
+function weighLoss(
+  finding: FindingResult,
+  { stacks, diagnosis }: ResultDocument,
+  versions: Versions,
+): FindingResult {
+  const root = findOwningStack(finding, versions.head);
+  const isRepair = diagnosis.some((one) => one.code === 'BASE-FAILED' && one.stackName === root);
+  if (isRepair && stacks.some((one) => one.stackName === root && !isDeployed(one)))
+    return {
+      ...finding,
+      excuse: 'an earlier commit asks for the loss, and the update still fails',
+    };
+  const { excuse, ...unexcused } = finding;
+  const moved = excuse === NO_SUCCESSOR ? findNewHome(finding, versions) : undefined;
+  return moved === undefined
+    ? finding
+    : {
+        ...unexcused,
+        hint: `${finding.hint} Stack ${moved} creates a new one, which starts empty.`,
+      };
+}
+
+/** Names the stack that gains a resource like the removed one. */
+function findNewHome(
+  { stackName, logicalId }: FindingResult,
+  { head, base }: Versions,
+): string | undefined {
+  const list = (stacks: Versions['head'], name: string) =>
+    toObject(stacks.find((one) => one.stackName === name)?.template.body['Resources']);
+  const old = list(base, stackName)[logicalId ?? ''];
+  const isEqual = (next: typeof old, key: string): boolean =>
+    jsonEquals(getMember(old, key) ?? null, getMember(next, key) ?? null);
+  return head.find((one) =>
+    Object.entries(list(head, one.stackName)).some(
+      ([id, next]) =>
+        !Object.hasOwn(list(base, one.stackName), id) &&
+        isEqual(next, 'Type') &&
+        (id === logicalId || isEqual(next, 'Properties')),
+    ),
+  )?.stackName;
+}
+
+/** The only Dockerfile is a guess once its port differs from the container's. The base shows that it fits. */
+function confirmDockerfile(finding: FindingResult, { base }: Versions): FindingResult {
+  const stack = base.find(({ stackName }) => stackName === findOwningStack(finding, base));
+  const fitting = Object.entries(stack?.projectBuilds ?? {}).flatMap(([key, { name }]) =>
+    stack?.profiles?.[key]?.isInferred ? name : [],
+  );
+  const restsOn = finding.restsOn?.map((one) =>
+    one.input === 'dockerfile' && isGuess(one) && fitting.includes(one.source ?? '')
+      ? ({ ...one, kind: 'discovered', inferred: true } as const)
+      : one,
+  );
+  if (restsOn === undefined || restsOn.some(isGuess)) return finding;
+  const evidence = finding.evidence.map((one) => ({
+    ...one,
+    text: one.text.replace(' (a guess)', ''),
+  }));
+  return { ...finding, restsOn, evidence };
+}
+
+function weighStep(finding: FindingResult, files: ProjectFiles, { head }: Versions): FindingResult {
+  const target = head.find(({ stackName }) => stackName === findOwningStack(finding, head));
+  if (target === undefined || finding.restsOn?.some(isGuess)) return finding;
+  const stack = {
+    names: [target.stackName, target.artifact?.id ?? target.stackName],
+    template: toForwardSlashes(target.template.file),
+  };
+  // A repository of an earlier stack has only a note, because the image can be pushed in between.
+  const file = finding.awaitsSecret
+    ? findTimelySecret(files, stack, finding.awaited ?? [])
+    : findTimelyPush(files, stack, finding.severity !== 'note');
+  if (file !== undefined) return { ...finding, excuse: `${file} takes the step in time` };
+  const text = 'No script or README of the project takes this step before the service needs it';
+  return {
+    ...finding,
+    ...(!finding.awaitsSecret && { severity: 'warning' }),
+    evidence: [...finding.evidence, { source: 'inference', at: null, text }],
+  };
+}

@@ -1,0 +1,114 @@
+// Finds the script or README that takes a manual step before a deployment needs its result.
+
+import { posix } from 'node:path';
+import { listProjectCommands, type ProjectCommand } from '../commands/index.ts';
+import { pushesImage } from '../images/pushes.ts';
+import type { ProjectFiles } from '../model.ts';
+
+/** The stack that waits for the step. */
+export interface WaitingStack {
+  /** The names under which a command can deploy it. */
+  readonly names: readonly string[];
+  readonly template: string;
+}
+
+const DOCUMENT = /\.(md|rst|adoc)$|(^|\/)README$/i;
+const SCRIPT = /\.(sh|bash|ps1|mk|py|ya?ml|[cm]?[jt]s)$|[Mm]akefile$|(^|\/)(bin|scripts?)\/[^./]+$/;
+const DEPLOYS = /\b(cloudformation (deploy|(create|update)-stack)|(cdk\S*|sam)( \S+)*? deploy)\b/;
+const WRITES_SECRET = /put[-_]?secret[-_]?value|update[-_]?secret/i;
+const FILLS_SECRET = /\b(fill|populate|manually|by hand|console)\b/i;
+const PUSHES = /\b(docker|podman|finch) push\b|\bpush\w*\b.*\bimages?\b|\bimages?\b.*\bpush/i;
+const MEANWHILE =
+  /\bpush.*\b(while|during|in parallel)\b|\b(while|during|another terminal)\b.*\bpush/i;
+/** How many lines around a step can name what it supplies. */
+const NEAR_LINES = 8;
+
+/**
+ * Returns the file that pushes an image in time.
+ *
+ * @param isOwnRepository - The waiting stack creates the repository, so no earlier push can work
+ */
+export function findTimelyPush(
+  files: ProjectFiles,
+  stack: WaitingStack,
+  isOwnRepository: boolean,
+): string | undefined {
+  const { commands } = listProjectCommands(files);
+  const push = commands.filter(pushesImage).find((command) => {
+    const order = locateStep(command, files, stack);
+    return isOwnRepository ? order === 'meanwhile' : order !== 'late';
+  });
+  const described = isOwnRepository ? MEANWHILE : PUSHES;
+  return (
+    push?.file ??
+    files.paths.find((path) => DOCUMENT.test(path) && described.test(files.read(path) ?? ''))
+  );
+}
+
+/**
+ * Returns the file that stores a value in a secret in time.
+ *
+ * @param names - The secret's name and the key that it lacks
+ */
+export function findTimelySecret(
+  files: ProjectFiles,
+  stack: WaitingStack,
+  names: readonly string[],
+): string | undefined {
+  const late = listProjectCommands(files).commands.filter(
+    (one) => WRITES_SECRET.test(one.words.join(' ')) && locateStep(one, files, stack) === 'late',
+  );
+  return files.paths.find((path) => {
+    const isDocument = DOCUMENT.test(path);
+    const lines = isDocument || SCRIPT.test(path) ? (files.read(path)?.split('\n') ?? []) : [];
+    return lines.some((text, index) => {
+      const isStep =
+        WRITES_SECRET.test(text) || (isDocument && FILLS_SECRET.test(text) && /secret/i.test(text));
+      if (!isStep || late.some(({ file, line }) => file === path && line === index + 1))
+        return false;
+      const near = lines.slice(Math.max(0, index - NEAR_LINES), index + NEAR_LINES).join(' ');
+      const words = near.split(/[^\w/+@.-]+|\.\B/);
+      return names.length === 0 || names.some((name) => words.includes(name));
+    });
+  });
+}
+
+/** A step is late if its script has waited for the stack before it, and does not deploy that again. */
+function locateStep(
+  step: ProjectCommand,
+  files: ProjectFiles,
+  stack: WaitingStack,
+): 'early' | 'meanwhile' | 'late' {
+  const own = listProjectCommands(files).commands.filter(({ entry }) => entry === step.entry);
+  const position = own.indexOf(step);
+  const started = own.slice(0, position).findLast((one) => deploysStack(one, stack));
+  if (started === undefined) return 'early';
+  if (own.slice(position).some((one) => deploysStack(one, stack))) return 'meanwhile';
+  const since = own.slice(own.indexOf(started), position).map(({ words }) => words.join(' '));
+  const rest =
+    files
+      .read(started.file)
+      ?.split('\n')
+      .slice(started.line - 1) ?? [];
+  const returnsAtOnce =
+    /-stack\b/.test(DEPLOYS.exec(since[0] ?? '')?.[0] ?? '') ||
+    /[^&]&\s*$/.test(rest.find((line) => !/\\\s*$/.test(line)) ?? '');
+  return returnsAtOnce && !since.some((one) => /cloudformation wait/.test(one))
+    ? 'meanwhile'
+    : 'late';
+}
+
+function deploysStack(
+  { words, action }: ProjectCommand,
+  { names, template }: WaitingStack,
+): boolean {
+  const inputs = Object.values(action?.inputs ?? {}).map(({ text }) => text);
+  if (!DEPLOYS.test(words.join(' ')) && !action?.name.includes('cloudformation')) return false;
+  const isWholeApp = words.some((word) => /^(--all|\*+)$/.test(word)) || words.at(-1) === 'deploy';
+  return (
+    isWholeApp ||
+    [...words, ...inputs].some(
+      (word) => names.includes(word) || word.split(/[/=]/).at(-1) === posix.basename(template),
+    )
+  );
+}

@@ -1,0 +1,89 @@
+// Decides whether one finding fails the command, and says why not.
+
+import { isGuess } from '../../base/common/index.ts';
+import { getPolicy, isFindingCode } from '../../base/findings/index.ts';
+import type { FindingResult, ResultDocument } from './document.ts';
+import { isCause, type JudgedFinding } from './judgment.ts';
+
+export interface FailureOptions {
+  readonly strict?: boolean | undefined;
+  readonly failOn?: 'error' | 'warning' | undefined;
+  readonly onlyNew?: boolean | undefined;
+}
+
+export interface BlockingRules extends FailureOptions {
+  /** `check` also stops the harm that it predicts. Other commands stop only what they observe. */
+  readonly isCheck?: boolean | undefined;
+}
+
+/** Returns the rules with which a result was judged. */
+export function getBlockingRules({ strict, failOn, base, project }: ResultDocument): BlockingRules {
+  return { strict, failOn, onlyNew: base?.onlyNew, isCheck: project !== undefined };
+}
+
+/** Says why a finding does not fail the command, as a clause. Returns undefined if it does. */
+export function findPassReason(finding: FindingResult, rules: BlockingRules): string | undefined {
+  const { severity, harm, excuse, stopsTasks, keepsFailing, hasNoTasks, restsOn = [] } = finding;
+  const tolerance = findTolerance(finding, rules.onlyNew);
+  if (tolerance !== undefined || severity === 'error') return tolerance;
+  if (severity === 'note') return 'it is a note';
+  if (rules.strict || rules.failOn === 'warning') return undefined;
+  if (rules.failOn === 'error') return 'the command has --fail-on error';
+  if (harm === undefined && stopsTasks === undefined)
+    return 'it shows no outage, lost data or failing task';
+  if (!rules.isCheck && !keepsFailing) return 'only check stops what is predicted';
+  // Without a base, only an observed outage counts as new.
+  const { introduced = keepsFailing } = finding;
+  if (introduced === undefined) return 'no base shows that it is new';
+  if (!introduced) return 'the base has it too';
+  if (restsOn.some(isGuess)) return 'it rests on a guess';
+  if (hasNoTasks) return 'the service has no tasks';
+  return stopsTasks === undefined ? excuse : undefined;
+}
+
+/** Whether a finding fails a result, or would fail it once its errors are accepted. */
+export function isBlocker(finding: FindingResult, result: ResultDocument): boolean {
+  const rules = getBlockingRules(result);
+  if (result.verdict !== 'stable' && isCause(finding))
+    return !areTolerated([finding], rules.onlyNew);
+  return finding.severity === 'warning' && findPassReason(finding, rules) === undefined;
+}
+
+/** Whether the command has failed on this warning. */
+export function isFailingWarning(finding: FindingResult, result: ResultDocument): boolean {
+  return (
+    result.failedOnWarnings === true &&
+    finding.severity === 'warning' &&
+    findPassReason(finding, getBlockingRules(result)) === undefined
+  );
+}
+
+/** Whether no cause of a stack's verdict counts. A verdict without a cause is not excused. */
+export function areTolerated(
+  causes: readonly JudgedFinding[],
+  onlyNew: boolean | undefined,
+): boolean {
+  return (
+    causes.length > 0 &&
+    causes.every((one) => findTolerance(one, onlyNew) !== undefined && !stopsCheck(one))
+  );
+}
+
+const UNREAD = ['BASE-FAILED', 'APP-NOT-SYNTHESIZED', 'INPUT-UNUSABLE'];
+
+/** A version that cannot be read or built shows no change to which an acceptance could be bound. */
+export function canBeAccepted(finding: FindingResult): boolean {
+  return finding.severity !== 'note' && !UNREAD.includes(finding.code) && !stopsCheck(finding);
+}
+
+function findTolerance(
+  { introduced, accepted }: JudgedFinding,
+  onlyNew: boolean | undefined,
+): string | undefined {
+  if (accepted !== undefined) return 'the configuration accepts it';
+  return onlyNew && introduced === false ? 'the base has it too' : undefined;
+}
+
+function stopsCheck({ code }: JudgedFinding): boolean {
+  return isFindingCode(code) && getPolicy({ code }).stopsCheck === true;
+}

@@ -1,0 +1,314 @@
+// @slow
+// Laws: with a base, `check` blocks the harm that it has found, unless the project shows why not.
+// What the base has too never blocks, and each block passes with the entry that the result prints.
+
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { writeFiles } from '../../integration/check/sample-project.ts';
+import { createRepository } from '../../integration/check/sample-repository.ts';
+import { createTempDir, overcast, overcastJson } from '../../support/command.ts';
+import { createChooser, type Files } from '../../support/generated-project.ts';
+import { listSeeds, SEEDS } from '../../support/seeds.ts';
+
+const GATE = ['check', '--base', 'HEAD', '--only-new'];
+const OWN_IMAGE = '000000000000.dkr.ecr.us-east-1.amazonaws.com/web:1';
+const PUBLIC_IMAGE = 'public.ecr.aws/shop/web:1';
+
+function writeStack(resources: object, { container = {}, service = {}, outputs = {} } = {}) {
+  const Resources = {
+    Cluster: { Type: 'AWS::ECS::Cluster' },
+    Task: {
+      Type: 'AWS::ECS::TaskDefinition',
+      Properties: {
+        RequiresCompatibilities: ['FARGATE'],
+        NetworkMode: 'awsvpc',
+        Cpu: '256',
+        Memory: '512',
+        ExecutionRoleArn: 'arn:aws:iam::000000000000:role/start',
+        ContainerDefinitions: [{ Name: 'web', Image: PUBLIC_IMAGE, ...container }],
+      },
+    },
+    Web: {
+      Type: 'AWS::ECS::Service',
+      Properties: {
+        Cluster: { Ref: 'Cluster' },
+        TaskDefinition: { Ref: 'Task' },
+        LaunchType: 'FARGATE',
+        NetworkConfiguration: {
+          AwsvpcConfiguration: { AssignPublicIp: 'ENABLED', Subnets: ['subnet-0aa1'] },
+        },
+        ...service,
+      },
+    },
+    ...resources,
+  };
+  return JSON.stringify({ Resources, Outputs: outputs }, null, 2);
+}
+
+/** Asserts the decision, and for a block, the two laws that hold for every block. */
+function assertDecision(t: TestContext, base: Files, head: Files, blocker: string | RegExp) {
+  const directory = createRepository(t, base, head);
+  const { code, stdout } = overcast([...GATE, '--verbose'], directory);
+  if (blocker instanceof RegExp) {
+    assert.equal(code, 0, stdout);
+    return assert.match(stdout.replace(/\s+/g, ' '), blocker);
+  }
+  assert.notEqual(code, 0, stdout);
+  assert.match(stdout, RegExp(`^(error|warning)\\[${blocker}\\]`, 'm'));
+  if (code === 6) {
+    assert.equal(overcast([...GATE, '--fail-on', 'error'], directory).code, 0);
+    assert.equal(overcast([...GATE, '--ignore', blocker], directory).code, 0);
+  }
+  const [entry] = /^accept:\n( {2}.*\n)+/m.exec(stdout) ?? assert.fail(stdout);
+  writeFiles(directory, { 'overcast-cfn.yml': entry.replaceAll(/<.*>/g, 'Agreed') });
+  assert.equal(overcast(GATE, directory).code, 0);
+  const edited = { 'web.json': head['web.json'].replace('"Name": "web"', '$&, "StopTimeout": 9') };
+  const later = overcast(GATE, createRepository(t, { ...base, ...head }, edited));
+  assert.equal(later.code, 0, later.stdout);
+}
+
+const DATABASE = { Engine: 'postgres', MasterUsername: 'shop', ManageMasterUserPassword: true };
+const KEYS = {
+  BillingMode: 'PAY_PER_REQUEST',
+  AttributeDefinitions: [{ AttributeName: 'id', AttributeType: 'S' }],
+  KeySchema: [{ AttributeName: 'id', KeyType: 'HASH' }],
+};
+/** The type, its properties, a change that replaces it, and whether its loss blocks. */
+const STORES = [
+  [
+    'RDS::DBInstance',
+    { ...DATABASE, DBInstanceClass: 'db.t3.micro', AllocatedStorage: '20' },
+    { DBName: 'next' },
+    true,
+  ],
+  ['DynamoDB::Table', KEYS, { TableName: 'next' }, true],
+  ['EFS::FileSystem', {}, { Encrypted: true }, true],
+  ['S3::Bucket', {}, { BucketName: 'shop-next' }, true],
+  ['SQS::Queue', {}, { QueueName: 'next' }, false],
+  ['SecretsManager::Secret', { GenerateSecretString: {} }, { Name: 'next' }, false],
+] as const;
+
+for (const seed of listSeeds(Math.ceil(SEEDS / 34)))
+  test(`lost data blocks, unless it is retained with nothing in its place (SEED=${seed})`, (t) => {
+    const { one } = createChooser(seed);
+    const [type, Properties, replacing, isPrimary] = STORES[seed % STORES.length];
+    const policy = one(['Delete', 'Retain']);
+    const edit = one(['removal', 'rename', 'replacement']);
+    const store = {
+      Type: `AWS::${type}`,
+      Properties,
+      DeletionPolicy: policy,
+      UpdateReplacePolicy: policy,
+    };
+    const next = {
+      removal: {},
+      rename: { Next: store },
+      replacement: { Store: { ...store, Properties: { ...Properties, ...replacing } } },
+    }[edit];
+    const blocks = isPrimary && (edit !== 'removal' || policy === 'Delete');
+    assertDecision(
+      t,
+      { 'web.json': writeStack({ Store: store }) },
+      { 'web.json': writeStack(next) },
+      blocks ? 'DATA-LOSS' : /Does not block: (it shows no|the resource is retained)/,
+    );
+  });
+
+test('a retained store that moves to another stack blocks, and a bucket of logs does not', (t) => {
+  const Store = { Type: 'AWS::DynamoDB::Table', Properties: KEYS, DeletionPolicy: 'Retain' };
+  const base = split({ Store, Topic: { Type: 'AWS::SNS::Topic' } }, { Ref: 'Topic' }, toVariable);
+  const head = split({ Topic: { Type: 'AWS::SNS::Topic' } }, { Ref: 'Topic' }, toVariable, {
+    Store,
+  });
+  assertDecision(t, base, head, 'DATA-LOSS');
+  const logged = { LoggingConfiguration: { DestinationBucketName: { Ref: 'Logs' } } };
+  assertDecision(
+    t,
+    {
+      'web.json': writeStack({
+        Logs: { Type: 'AWS::S3::Bucket' },
+        Files: { Type: 'AWS::S3::Bucket', Properties: logged },
+      }),
+    },
+    { 'web.json': writeStack({ Files: { Type: 'AWS::S3::Bucket' } }) },
+    /the bucket holds only logs/,
+  );
+});
+
+const toVariable = (Value) => ({ container: { Environment: [{ Name: 'VALUE', Value }] } });
+
+/** Puts the resources in a stack that exports the value to that of the service. */
+function split(Resources: object, Value: object, use, own = {}): Files {
+  const Outputs = { Shared: { Value, Export: { Name: 'shared' } } };
+  return {
+    'data.json': JSON.stringify({ Resources, Outputs }, null, 2),
+    'web.json': writeStack(own, use({ 'Fn::ImportValue': 'shared' })),
+  };
+}
+
+const deploy = (name: string, end = '') =>
+  `aws cloudformation deploy --template-file ${name}.json --stack-name ${name}${end}`;
+const script = (...lines: string[]) => ({ 'deploy.sh': ['#!/bin/sh', ...lines, ''].join('\n') });
+const PUSH = 'docker push "$REGISTRY/web:1"';
+const PUT = `aws secretsmanager put-secret-value --secret-id "$ID" --secret-string '{"token":"x"}'`;
+const GENERATED = {
+  GenerateSecretString: { SecretStringTemplate: '{"user":"shop"}', GenerateStringKey: 'password' },
+};
+
+/** What the project says about the step, and whether that is in time for an earlier stack and for the same one. */
+const PUSHES = [
+  [{}, false, false],
+  [script(deploy('data'), deploy('web'), PUSH), false, false],
+  [script(deploy('data'), PUSH, deploy('web')), true, false],
+  [script(deploy('data'), deploy('web', ' &'), PUSH), true, true],
+  [{ 'README.md': 'Deploy the repository, and push the image.' }, true, false],
+  [{ 'README.md': 'Push the image while the stack is being created.' }, true, true],
+] as const;
+const FILLS = [
+  [{}, GENERATED, false],
+  [script(deploy('data'), deploy('web'), PUT), GENERATED, false],
+  [script(deploy('data'), PUT.replace('token', 'other'), deploy('web')), GENERATED, false],
+  [script(deploy('data'), PUT, deploy('web')), GENERATED, true],
+  [{ 'README.md': 'Add the key `token` to the secret in the console.' }, GENERATED, true],
+  [{}, { SecretString: '{"user":"CHANGE_ME"}' }, true],
+  [{}, { SecretString: '{}' }, true],
+] as const;
+
+for (const seed of listSeeds(Math.ceil(SEEDS / 50))) {
+  const isEarlier = seed % 3 !== 0;
+  const place = (resources, value, use) =>
+    isEarlier
+      ? split(resources, value, use)
+      : {
+          'data.json': '{ "Resources": { "Topic": { "Type": "AWS::SNS::Topic" } } }',
+          'web.json': writeStack(resources, use(value)),
+        };
+
+  test(`a missing image blocks in any stack, unless it is pushed in time (SEED=${seed})`, (t) => {
+    const { one } = createChooser(seed);
+    const [files, ...inTime] = one(PUSHES);
+    const DesiredCount = one([1, 1, 1, 0]);
+    const head = place(
+      { Images: { Type: 'AWS::ECR::Repository', Properties: { RepositoryName: 'web' } } },
+      { 'Fn::GetAtt': ['Images', 'RepositoryUri'] },
+      (uri) => ({
+        // With a reference in its own stack, the service is certain to follow the repository and hang.
+        container: { Image: isEarlier ? { 'Fn::Join': [':', [uri, '1']] } : OWN_IMAGE },
+        service: { DesiredCount },
+      }),
+    );
+    const passes = DesiredCount === 0 || inTime[isEarlier ? 0 : 1];
+    assertDecision(
+      t,
+      { NOTICE: '' },
+      { ...head, ...files },
+      passes ? /The check passes/ : 'IMAGE-NOT-PULLED',
+    );
+  });
+
+  test(`a missing key blocks in any stack, unless a step has evidence (SEED=${seed})`, (t) => {
+    const { one } = createChooser(seed);
+    const [files, Properties, isStated] = one(isEarlier ? FILLS : FILLS.slice(0, 3));
+    const DesiredCount = one([1, 1, 1, 0]);
+    const write = (read: (arn: object) => object) =>
+      place(
+        { Login: { Type: 'AWS::SecretsManager::Secret', Properties } },
+        { Ref: 'Login' },
+        (arn) => ({ ...read(arn), service: { DesiredCount } }),
+      );
+    const head = write((arn) => ({
+      container: {
+        Secrets: [{ Name: 'TOKEN', ValueFrom: { 'Fn::Join': ['', [arn, ':token::']] } }],
+      },
+    }));
+    const passes = DesiredCount === 0 || isStated;
+    assertDecision(
+      t,
+      { ...write(toVariable), ...files },
+      head,
+      passes ? /TASK-LACKS/ : 'TASK-LACKS',
+    );
+  });
+}
+
+test('a secret that the base has had filled in can get another key', (t) => {
+  const write = (...keys: string[]) =>
+    split(
+      { Login: { Type: 'AWS::SecretsManager::Secret', Properties: GENERATED } },
+      { Ref: 'Login' },
+      (arn) => ({
+        container: {
+          Secrets: keys.map((Name) => ({
+            Name,
+            ValueFrom: { 'Fn::Join': ['', [arn, `:${Name}::`]] },
+          })),
+        },
+      }),
+    );
+  assertDecision(t, write('token'), write('other', 'token'), /the base already depends on a value/);
+});
+
+test('what the files of an image show blocks, unless its Dockerfile is a guess or no task runs', (t) => {
+  const write = ({ port = 3000, exposed = 3000, tool = 'wget', DesiredCount = 1 }): Files => ({
+    'web.json': writeStack(
+      {},
+      {
+        container: {
+          Image: OWN_IMAGE,
+          PortMappings: [{ ContainerPort: port }],
+          HealthCheck: { Command: ['CMD', tool, `http://127.0.0.1:${port}/health`] },
+        },
+        service: { DesiredCount },
+      },
+    ),
+    Dockerfile: `FROM node:22-alpine\nCOPY . .\nEXPOSE ${exposed}\nCMD ["./start.sh"]\n`,
+    'start.sh': '#!/bin/sh\nexec node server.js\n',
+    'server.js': `app.get('/health', ok);\napp.listen(${exposed});\n`,
+  });
+  const base = write({});
+  const renamed = { 'server.js': base['server.js'].replace('/health', '/healthz') };
+  assertDecision(t, base, write({ tool: 'curl' }), 'CHECK-FAILS');
+  assertDecision(t, base, write({ exposed: 8080 }), 'CHECK-FAILS');
+  assertDecision(t, base, { ...base, ...renamed }, 'SOURCE-MISMATCH');
+  assertDecision(t, base, write({ exposed: 8080, port: 8080 }), /The check passes/);
+  const idle = { DesiredCount: 0 };
+  assertDecision(t, write(idle), write({ ...idle, tool: 'curl' }), /the service has no tasks/);
+  const rival = { 'worker/Dockerfile': base.Dockerfile };
+  assertDecision(t, { ...base, ...rival }, write({ tool: 'curl' }), /it rests on a guess/);
+});
+
+test('a skipped stack reports the errors that need no deployment', (t) => {
+  const group = (GroupDescription, VpcId) => ({
+    Type: 'AWS::EC2::SecurityGroup',
+    Properties: { GroupDescription, VpcId },
+  });
+  const stack = (templateFile, dependencies = []) => ({
+    type: 'aws:cloudformation:stack',
+    properties: { templateFile },
+    dependencies,
+  });
+  const run = (description: string) => {
+    const directory = writeFiles(createTempDir(t), {
+      'manifest.json': JSON.stringify({
+        version: '36.0.0',
+        artifacts: { Data: stack('data.json'), Web: stack('web.json', ['Data']) },
+      }),
+      ...split(
+        {
+          Vpc: { Type: 'AWS::EC2::VPC', Properties: { CidrBlock: '10.0.0.0/16' } },
+          First: group('`a`', { Ref: 'Vpc' }),
+        },
+        { Ref: 'Vpc' },
+        toVariable,
+        {
+          Second: group(description, { 'Fn::ImportValue': 'shared' }),
+        },
+      ),
+    });
+    const { result } = overcastJson(['deploy', '.', '--runtime', 'simulation'], directory);
+    assert.equal(result.skippedStacks[0].stackName, 'Web');
+    return result.diagnosis.filter((one) => one.severity === 'error').map((one) => one.logicalId);
+  };
+  assert.deepEqual(run('`b`'), ['First', 'Second']);
+  assert.deepEqual(run('b'), ['First']);
+});
