@@ -97,6 +97,8 @@ export const SUITES = {
         'stored-values',
         'unused-files',
         'way-back',
+        'known-harm',
+        'same-project',
       ),
       'test/simulation/recovery',
       'test/simulation/ahead-of-aws',

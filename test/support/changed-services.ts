@@ -3,9 +3,9 @@
 import type { TestContext } from 'node:test';
 import { assertDefined } from '../../src/base/common/index.ts';
 import { runWithHost } from '../../src/base/host/index.ts';
+import { loadProject } from '../../src/deploy/project/load-project.ts';
 import { createWorkspace } from '../../src/deploy/workspace/workspace.ts';
 import { readBaseRevision } from '../../src/features/check/load/base-revision.ts';
-import { loadProject } from '../../src/features/check/load/load-project.ts';
 import { openBaseStacks } from '../../src/features/check/open/open-base.ts';
 import { openEnvironment } from '../../src/features/check/open/open-environment.ts';
 import { listAffectedServices } from '../../src/features/check/select/affected-services.ts';

@@ -47,7 +47,7 @@ const IO_MODULES = [
 const EXTRA_ENTRIES = [
   /^(deploy|runtime\/(loop|backends))\//,
   /^features\/migrate\/commands\//,
-  /^input\/discovery\/own-images\.ts$/,
+  /^input\/discovery\/(own-images|stack-names)\.ts$/,
   /^runtime\/containers\/task-plan\.ts$/,
   /^runtime\/backing\/aws\/file-sources\.ts$/,
   /^features\/stacks\/validate\.ts$/,

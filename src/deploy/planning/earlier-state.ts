@@ -19,13 +19,14 @@ export interface EarlierState extends Pick<LintInput, 'earlierLogs'> {
 export function readEarlierState(world: World, stack: Stack | undefined): EarlierState {
   if (stack === undefined) return {};
   const tree = listStackTree(world.engine, stack);
-  const nested = tree
-    .slice(1)
-    .flatMap(({ stackName, resources }) =>
-      Object.values(resources).map(
-        (one) => [`${stackName}/${one.logicalId}`, one.properties] as const,
-      ),
-    );
+  const nested = tree.slice(1).flatMap(({ stackName, resources, model }) =>
+    Object.values(resources).map(({ logicalId, properties }) => {
+      // A change set compares what the templates have written, and not what a handler has read.
+      const written = model.resources[logicalId]?.properties ?? {};
+      const own = Object.entries(properties).filter(([name]) => Object.hasOwn(written, name));
+      return [`${stackName}/${logicalId}`, Object.fromEntries(own)] as const;
+    }),
+  );
   return { earlierLogs: listLogs(world, stack, tree), earlierProperties: new Map(nested) };
 }
 

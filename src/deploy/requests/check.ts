@@ -40,6 +40,8 @@ export interface CheckRequest
    * configuration still applies, with the environment that has the name of the stage. @default - none
    */
   readonly assembly?: string | { readonly [stage: string]: string };
+  /** @internal The only app to check, relative to the project. A revision has its own version of it. */
+  readonly committedAssembly?: string;
   /** The assemblies that `assembly` updates, in the same form. A stage without one is new. @default - none */
   readonly baseAssembly?: string | { readonly [stage: string]: string };
   /** The environment to select from the configuration or the parameter files. @default - none */

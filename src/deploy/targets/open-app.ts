@@ -9,6 +9,7 @@ import { readContextSubnets } from '../../input/assembly/index.ts';
 import type { SetupHints } from '../../input/discovery/index.ts';
 import type { StackEntry } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
+import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
 import type { StackSource } from '../../runtime/world/index.ts';
 import type { DeployRequest } from '../requests/index.ts';
 import type { CdkSynthesis } from './cdk/synthesize.ts';
@@ -32,6 +33,8 @@ export interface ProjectInputs {
 /** What a project gives a deployment in Docker. */
 export interface DockerProject {
   readonly containers: ContainerEntries;
+  /** Reports the keys of `containers` that match no container of the result or of another template. */
+  listUnusedEntries(result: ResultDocument): readonly FindingResult[];
   readonly local: LocalProject | undefined;
   /** Returns the target's stack after those that it depends on, each with the project's values. */
   listLinkedStacks(): Promise<readonly StackTarget[]>;

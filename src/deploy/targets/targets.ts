@@ -75,6 +75,10 @@ export { toDisplayPath };
 export interface StackTarget extends StackIdentity, StackValues {
   readonly template: Template;
   readonly files: TemplateFiles;
+  /** Set if no file of the project states the name, so that it contradicts no evidence. */
+  readonly isNameGuessed?: true;
+  /** The values that the configuration states, which a new stack takes. */
+  readonly statedValues?: { readonly file: string; readonly parameters: StackValues['parameters'] };
   /** The values of the project that the template does not declare. */
   readonly ignoredParameters?: readonly string[];
   /** Parameters that keep their previous values. */

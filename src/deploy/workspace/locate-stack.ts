@@ -13,6 +13,7 @@ import type { Scenario } from '../../input/scenario/index.ts';
 import { listAllStacks, type World } from '../../runtime/world/index.ts';
 import { type PlaceOptions, resolveTarget, type StackIdentity } from '../targets/resolve-target.ts';
 import type { StackTarget } from '../targets/targets.ts';
+import { applyStatedValues } from './stated-values.ts';
 
 export interface StackLocation {
   readonly place: Environment;
@@ -78,7 +79,10 @@ export function locateNamedStack(
   return location;
 }
 
-/** Fills in an unset account or Region from the saved stack. New stacks follow the rest of their assembly. */
+/**
+ * Fills in an unset account or Region from the saved stack. New stacks follow the rest of their
+ * assembly, and take the values that the configuration states.
+ */
 export function locateTargets(
   targets: readonly StackTarget[],
   worlds: readonly World[],
@@ -101,7 +105,8 @@ export function locateTargets(
       const hint = 'use --region or --account to target another environment';
       note?.(`Stack ${stackName} is in ${toEnvironmentKey(place)}; ${hint}`);
     }
-    return isMoved ? { ...target, place, inventions: [] } : target;
+    const valued = target.statedValues ? applyStatedValues(target, own?.stack, note) : target;
+    return isMoved ? { ...valued, place, inventions: [] } : valued;
   });
 }
 

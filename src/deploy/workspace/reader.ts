@@ -11,6 +11,8 @@ import type { Store } from '../../base/store/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import { getLatestOperation, listAllStacks, type World } from '../../runtime/world/index.ts';
 import type { ReadOptions } from '../requests/index.ts';
+import { resolveStackName } from '../targets/resolve-target.ts';
+import { selectNamedStacks } from '../targets/stack-labels.ts';
 import { resolveEnvironment } from '../targets/targets.ts';
 import { locateNamedStack } from './locate-stack.ts';
 import { loadWorlds } from './transaction.ts';
@@ -51,6 +53,8 @@ export function requireStack(reader: StateReader, name: string): Stack {
   const { stack } = locateNamedStack(worlds, name, options, { omitsChangeSets: true });
   const found = stack ?? listAllStacks(worlds).find(({ stackId }) => stackId === name);
   if (found !== undefined) return found;
+  const labeled = findLabeledStack(reader, name);
+  if (labeled !== undefined) return labeled;
   const suggestion = suggestName(
     name,
     listLiveStacks(reader).map(({ stackName }) => stackName),
@@ -60,6 +64,21 @@ export function requireStack(reader: StateReader, name: string): Stack {
       suggestion === undefined
         ? 'Run "overcast-cfn list" to list the stacks.'
         : `Did you mean "${suggestion}"?`,
+  });
+}
+
+/** Accepts the name that `check` shows for a stack that `deploy` has named after its file. */
+function findLabeledStack(reader: StateReader, name: string): Stack | undefined {
+  const guessed = listLiveStacks(reader).flatMap((stack) => {
+    const [source] = reader.worlds.flatMap(({ settings }) => settings[stack.stackId]?.source ?? []);
+    const template = source?.path.replaceAll('\\', '/').replace(/^(\.\.\/)+/, '') ?? '';
+    const isGuessed = source && stack.stackName === resolveStackName({ target: template });
+    return isGuessed ? { name: stack.stackName, template, stack } : [];
+  });
+  const [only, ...others] = selectNamedStacks(guessed, name);
+  if (only === undefined || others.length === 0) return only?.stack;
+  throw new UserError('InvalidOption', `The name ${name} fits several stacks`, {
+    hint: `Specify one of ${[only, ...others].map((one) => one.name).join(', ')}.`,
   });
 }
 

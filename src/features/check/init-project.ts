@@ -1,10 +1,14 @@
+import { listProjectImages } from '../../deploy/project/group-images.ts';
+import {
+  discoverFiles,
+  discoverWithoutConfig,
+  type LoadedProject,
+} from '../../deploy/project/load-project.ts';
+import { addPipelineDefinitions } from '../../deploy/project/pipeline-definitions.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { type Project, selectStages, writeProjectConfig } from '../../input/discovery/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
-import { discoverFiles, discoverWithoutConfig, type LoadedProject } from './load/load-project.ts';
-import { listProjectImages } from './open/group-images.ts';
 import { openProject } from './open/open-project.ts';
-import { addPipelineDefinitions } from './open/pipeline-definitions.ts';
 import { replaceStandInDefaults } from './open/stand-in-defaults.ts';
 import { createEmptyProjectError } from './open/unchecked.ts';
 

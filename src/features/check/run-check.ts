@@ -1,6 +1,13 @@
 import { devNull } from 'node:os';
 import type { Note } from '../../base/common/index.ts';
 import { join, noteSecrets, runWithReuse } from '../../base/host/index.ts';
+import { validateAssemblies } from '../../deploy/project/given-assembly.ts';
+import {
+  type LoadedProject,
+  loadProject,
+  selectOnlyEnvironment,
+} from '../../deploy/project/load-project.ts';
+import { listHiddenValues } from '../../deploy/project/sourced-secrets.ts';
 import { type CheckRequest, type Outcome, omitProgress } from '../../deploy/requests/index.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
@@ -31,11 +38,8 @@ import { reportUnusedImages } from './inspect/unused-images.ts';
 import { reportUnusedScenario } from './inspect/unused-scenario.ts';
 import { type BaseRevision, readBaseRevision } from './load/base-revision.ts';
 import type { Command } from './load/command.ts';
-import { validateAssemblies } from './load/given-assembly.ts';
 import { readGivenBase } from './load/given-base.ts';
-import { type LoadedProject, loadProject, selectOnlyEnvironment } from './load/load-project.ts';
 import { resolveArgument } from './load/resolve-argument.ts';
-import { listHiddenValues } from './load/sourced-secrets.ts';
 import { openEnvironment } from './open/open-environment.ts';
 import { excuseFirstStage } from './select/first-stage.ts';
 import { checkOtherStacks } from './select/other-stacks.ts';

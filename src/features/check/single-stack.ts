@@ -4,6 +4,15 @@ import { devNull } from 'node:os';
 import { sep } from 'node:path';
 import { toObject, UserError } from '../../base/common/index.ts';
 import { join, noteSecrets, readFileSync, relative } from '../../base/host/index.ts';
+import {
+  discoverFiles,
+  type LoadedProject,
+  loadEnvironment,
+  loadProject,
+  selectOnlyEnvironment,
+} from '../../deploy/project/load-project.ts';
+import { keepStacks } from '../../deploy/project/named-template.ts';
+import { listHiddenValues } from '../../deploy/project/sourced-secrets.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { readScenario, type StackTarget } from '../../deploy/targets/targets.ts';
 import { openWorkspace } from '../../deploy/workspace/workspace.ts';
@@ -15,16 +24,7 @@ import {
 } from '../../input/discovery/index.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
-import {
-  discoverFiles,
-  type LoadedProject,
-  loadEnvironment,
-  loadProject,
-  selectOnlyEnvironment,
-} from './load/load-project.ts';
-import { keepStacks } from './load/named-template.ts';
 import { resolveArgument } from './load/resolve-argument.ts';
-import { listHiddenValues } from './load/sourced-secrets.ts';
 import { openProject } from './open/open-project.ts';
 import { checkProject } from './run-check.ts';
 

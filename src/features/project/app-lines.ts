@@ -1,9 +1,9 @@
 import { dirname } from 'node:path';
 import { relative, resolve } from '../../base/host/index.ts';
+import { quoteSources } from '../../deploy/project/quote-sources.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import { listProjectFiles } from '../../input/discovery/index.ts';
 import type { FindingResult, ProjectSources } from '../../output/result/index.ts';
-import { quoteSources } from '../check/index.ts';
 import { locateProject } from './locate-project.ts';
 
 /** Reads the lines of a CDK app that findings point to. Only their directories are listed. */

@@ -2,8 +2,8 @@
 
 import { formatChoices, omitUndefined, UserError } from '../../base/common/index.ts';
 import type { LinkedTarget } from '../../deploy/planning/parameter-sources.ts';
+import { addPipelineDefinitions } from '../../deploy/project/pipeline-definitions.ts';
 import type { ProjectInputs } from '../../deploy/targets/open-app.ts';
-import { addPipelineDefinitions } from '../check/index.ts';
 import { toDockerProject } from './docker-project.ts';
 import type { ProjectLocation } from './locate-project.ts';
 import { addImages } from './project-images.ts';

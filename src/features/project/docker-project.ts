@@ -2,8 +2,13 @@
 
 import { CONFIG_FILES, UserError } from '../../base/common/index.ts';
 import { isOutside, join, relative, resolve } from '../../base/host/index.ts';
+import { toLocalProject } from '../../deploy/project/local-project.ts';
+import { openTemplates, resolveProjectPath } from '../../deploy/project/open-templates.ts';
+import { renameEntries } from '../../deploy/project/stack-labels.ts';
+import { listUnusedEntries } from '../../deploy/project/unused-entries.ts';
 import type { DockerProject } from '../../deploy/targets/open-app.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
+import { resolveStackName } from '../../deploy/targets/targets.ts';
 import {
   copiesFromAbove,
   findConfigFile,
@@ -15,7 +20,6 @@ import {
 } from '../../input/discovery/index.ts';
 import { viewTemplate } from '../../input/language/index.ts';
 import type { ContainerSettings } from '../../runtime/world/index.ts';
-import { openTemplates, resolveProjectPath, toLocalProject } from '../check/index.ts';
 import type { ProjectLocation } from './locate-project.ts';
 import { locateProject } from './locate-project.ts';
 import { addImages } from './project-images.ts';
@@ -38,8 +42,13 @@ export async function openDockerProject(
 
 export function toDockerProject(request: ProjectRequest, found: ProjectTarget): DockerProject {
   const { project } = found.loaded;
+  // Without a name of its own, the command deploys the project's stack under that of its file.
+  const isRenamed = (name: string) => name === found.stack?.name && request.stackName === undefined;
+  const rename = (name: string) => (isRenamed(name) ? resolveStackName(request) : name);
+  const containers = renameEntries(project.containers ?? {}, rename);
   return {
-    containers: project.containers ?? {},
+    containers,
+    listUnusedEntries: (result) => listUnusedEntries(project, result, rename),
     local: toLocalProject(project),
     async listLinkedStacks() {
       const name = found.stack?.name;

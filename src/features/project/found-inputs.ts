@@ -1,7 +1,8 @@
-// Without `--environment` and `--config`, a command takes only the images from its project.
+// Without `--environment` and `--config`, a command takes only the images and the stated values of its project.
 
 import { type Environment, getMember, quoteShellWord, UserError } from '../../base/common/index.ts';
 import { join } from '../../base/host/index.ts';
+import { readStatedValues } from '../../deploy/project/stated-values.ts';
 import { resolveStackName, resolveTarget } from '../../deploy/targets/resolve-target.ts';
 import { readScenario } from '../../deploy/targets/scenario-input.ts';
 import type { StackTarget, Targets } from '../../deploy/targets/targets.ts';
@@ -22,15 +23,38 @@ export async function addFoundInputs(
   let profiled = stacks;
   try {
     const found = await loadProjectTarget(request, location, folders);
-    profiled = await addImages(stacks, request, found);
+    profiled = addStatedValues(stacks, request, found);
+    profiled = await addImages(profiled, request, found);
     const load = (selected: ProjectRequest) => loadProjectTarget(selected, location, folders);
-    return { stacks: profiled, notes: await describeOtherValues(stacks, request, found, load) };
+    return { stacks: profiled, notes: await describeOtherValues(profiled, request, found, load) };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     const place = error.span ? ` (${error.span.file}:${error.span.line})` : '';
     const note = `The project's settings were not read: ${error.message}${place}`;
     return { stacks: profiled, notes: [note] };
   }
+}
+
+function addStatedValues(
+  stacks: readonly StackTarget[],
+  { stackName }: ProjectRequest,
+  { loaded: { project }, entries, app }: ProjectTarget,
+): readonly StackTarget[] {
+  const choice = project.choices.find(({ kind }) => kind === 'configuration');
+  if (choice === undefined || (entries.length === 0 && app === undefined)) return stacks;
+  const values = readStatedValues(project, { stacks: entries, stackName, app: app?.directory });
+  const file = join(project.directory, choice.subject);
+  return stacks.map((stack) => {
+    const open = Object.entries(values).filter(
+      ([name]) =>
+        Object.hasOwn(getDeclarations(stack), name) &&
+        !Object.hasOwn(stack.parameters, name) &&
+        !project.local?.settings.parameters.some((one) => one.name === name),
+    );
+    return open[0]
+      ? { ...stack, statedValues: { file, parameters: Object.fromEntries(open) } }
+      : stack;
+  });
 }
 
 const NAMES_SHOWN = 5;
@@ -101,7 +125,10 @@ function findOtherValues(
   const isOtherValue = (name: string) =>
     stacks.some((stack) => {
       const declared = getMember(getDeclarations(stack), name);
-      const value = stack.parameters[name] ?? getMember(declared, 'Default');
+      const value =
+        stack.parameters[name] ??
+        stack.statedValues?.parameters[name] ??
+        getMember(declared, 'Default');
       return declared !== undefined && String(value) !== parameters[name];
     });
   // Containers get these without an option.

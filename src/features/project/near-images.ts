@@ -1,7 +1,8 @@
 import { relative } from '../../base/host/index.ts';
+import { applyImages } from '../../deploy/project/apply-images.ts';
+import { findStackImages } from '../../deploy/project/group-images.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import { listProjectFiles } from '../../input/discovery/index.ts';
-import { applyImages, findStackImages } from '../check/index.ts';
 import type { ProjectRequest } from './project-request.ts';
 
 /** Searches a part of a project. The rest can have other Dockerfiles and stacks, so each match is a guess. */

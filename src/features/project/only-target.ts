@@ -1,5 +1,6 @@
 import { UserError } from '../../base/common/index.ts';
-import { loadProject, resolveProjectPath } from '../check/index.ts';
+import { loadProject } from '../../deploy/project/load-project.ts';
+import { resolveProjectPath } from '../../deploy/project/open-templates.ts';
 import type { ProjectRequest } from './project-request.ts';
 import { toCheckRequest } from './project-target.ts';
 

@@ -1,7 +1,8 @@
 import { resolve } from '../../base/host/index.ts';
+import { attachImages, listProjectImages } from '../../deploy/project/group-images.ts';
+import { openTemplates } from '../../deploy/project/open-templates.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import type { ProjectImage } from '../../input/discovery/index.ts';
-import { attachImages, listProjectImages, openTemplates } from '../check/index.ts';
 import { type ProjectRequest, readsImages } from './project-request.ts';
 import type { ProjectTarget } from './project-target.ts';
 

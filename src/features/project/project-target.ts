@@ -1,6 +1,9 @@
 // Reads a project as `check` does, and finds a command's target in it.
 
 import { existsSync, join, noteSecrets, relative, resolve } from '../../base/host/index.ts';
+import { type LoadedProject, loadProject } from '../../deploy/project/load-project.ts';
+import { resolveProjectPath } from '../../deploy/project/open-templates.ts';
+import { listHiddenValues } from '../../deploy/project/sourced-secrets.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
 import { isCdkProject } from '../../deploy/targets/open-app.ts';
 import { isFolder } from '../../deploy/targets/targets.ts';
@@ -9,12 +12,6 @@ import {
   type ProjectApp,
   type ProjectStack,
 } from '../../input/discovery/index.ts';
-import {
-  type LoadedProject,
-  listHiddenValues,
-  loadProject,
-  resolveProjectPath,
-} from '../check/index.ts';
 import type { ProjectLocation } from './locate-project.ts';
 import type { ProjectRequest } from './project-request.ts';
 

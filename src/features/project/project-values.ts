@@ -1,9 +1,10 @@
 // The settings that `check` takes for one template or app.
 
+import { toDeployRequest } from '../../deploy/project/deploy-request.ts';
+import { toProjectValues } from '../../deploy/project/open-templates.ts';
 import type { ProjectValues } from '../../deploy/targets/resolve-target.ts';
 import { resolveStackName } from '../../deploy/targets/targets.ts';
 import type { NamedValues, ProjectApp } from '../../input/discovery/index.ts';
-import { toDeployRequest, toProjectValues } from '../check/index.ts';
 import type { ProjectRequest } from './project-request.ts';
 import type { ProjectTarget } from './project-target.ts';
 

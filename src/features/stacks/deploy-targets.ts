@@ -1,5 +1,6 @@
 // The route from opened stacks to their result.
 
+import { isSuppressed } from '../../base/findings/index.ts';
 import { buildImages, type UnbuiltImages } from '../../deploy/containers/build-images.ts';
 import type { ContainerPlan, PlannedBuild } from '../../deploy/containers/container-plan.ts';
 import { planContainers, reportEmulatorCrashes } from '../../deploy/containers/plan-containers.ts';
@@ -112,7 +113,11 @@ export async function deployTargets(
           sinceMs,
         })
       : undefined;
-  const outcome = setup ? { ...ended, result: { ...result, setup } } : ended;
+  const unused = (project?.listUnusedEntries(result) ?? []).filter(
+    ({ code }) => !isSuppressed(code, request.ignore),
+  );
+  const diagnosis = [...result.diagnosis, ...unused];
+  const outcome = { ...ended, result: { ...result, diagnosis, ...(setup && { setup }) } };
   return needed?.conclude(outcome) ?? outcome;
 }
 

@@ -124,7 +124,7 @@ export async function loadBuildComparison() {
 export { findCommandWithout, findEarlierCommand, isListedBefore } from './deploy/stated-order.ts';
 export { findMentionedOrder, findPossibleDeployer } from './deploy/template-mentions.ts';
 export { findUpdatingScript, isComputedByDeployment } from './deploy-commands.ts';
-export { doubtBorrowedEnvironment } from './environments/borrowed.ts';
+export { doubtBorrowedEnvironment, omitEnvironment } from './environments/borrowed.ts';
 export { isCopied, listCopies, locateInImage } from './images/context-sources.ts';
 export { copiesFromAbove } from './images/dockerfiles.ts';
 export { type FoundImages, findTaggedBuild } from './images.ts';

@@ -2,8 +2,10 @@
 
 import { assertDefined, type Origin } from '../../base/common/index.ts';
 import { mapInSteps, type Steps } from '../../base/host/index.ts';
+import { findPossibleDeployer } from './index.ts';
 import { compareCommands, findDependencies, isRoot } from './links/dependencies.ts';
 import { assignGroups, listInOrder } from './links/groups.ts';
+import { mayShareEnvironment } from './links/names.ts';
 import type { OutputLink } from './links/outputs.ts';
 import { listVariables } from './links/patterns.ts';
 import { getPath } from './links/providers.ts';
@@ -78,7 +80,9 @@ export function* linkStacks(
   const resolve = (pattern: string) => resolvePattern(pattern, variables, bindings);
   const getName = (stack: StackInterface) =>
     stack.parsed.isNameDerived ? resolve(stack.name) : stack.parsed.stack.name;
-  const separated = assignGroups(ordered, dependencies, resolve);
+  const separated = assignGroups(ordered, dependencies, resolve, (...pair) =>
+    areDeployedTogether(pair, files),
+  );
   const stacks = ordered.map((stack): ProjectStack => {
     const chosen = [...stack.parameters]
       .filter(([, symbol]) => bindings.has(symbol))
@@ -163,4 +167,21 @@ function describeOutputLinks(
       ...(guessed && { guessed }),
     };
   });
+}
+
+/** Whether one script or job deploys different templates to the same place. */
+function areDeployedTogether(pair: readonly StackInterface[], files: ProjectFiles): boolean {
+  const [one, other] = pair.map(({ parsed: { stack, deployment } }) => {
+    const deployer = deployment?.entry ?? findPossibleDeployer(files, stack.template);
+    return {
+      template: stack.template,
+      key: deployer && [deployer, stack.account, stack.region].join(),
+    };
+  });
+  return (
+    one?.key !== undefined &&
+    one.key === other?.key &&
+    one.template !== other.template &&
+    mayShareEnvironment(...pair)
+  );
 }

@@ -164,6 +164,8 @@ export interface AppCommand {
 export interface ProjectStack {
   /** Unique in the project. */
   readonly name: string;
+  /** Set if no file states the name, which is then only a label of the template. */
+  readonly isNameGuessed?: true;
   readonly template: string;
   readonly parametersFile?: string;
   /** The chosen source of its parameters, if that cannot be read. */

@@ -18,17 +18,26 @@ export function nameStacks(
   };
   const configured = stacks.map(({ stackName }) => take(stackName));
   return stacks.map(({ path }, index) => {
-    const [own = [], ...folders] = [getStem(path), ...listFolders(path).toReversed()]
-      .map(listOwnWords)
-      .filter((words) => words.length > 0);
-    const candidates = [own, ...folders.map((words) => [...words, ...own])];
+    const [own = []] = listCandidates(path);
     let name = configured[index];
-    for (const words of candidates) name ??= take(joinWords(words, DERIVED_LENGTH_MAX));
+    for (const derived of listDerivedNames(path)) name ??= take(derived);
     for (let count = 2; name === undefined; count++) {
       name = take(`${joinWords(own, DERIVED_LENGTH_MAX - `-${count}`.length)}-${count}`);
     }
     return name;
   });
+}
+
+/** Lists the names that a path suggests, the preferred one first. */
+export function listDerivedNames(path: string): readonly string[] {
+  return listCandidates(path).map((words) => joinWords(words, DERIVED_LENGTH_MAX));
+}
+
+function listCandidates(path: string): readonly (readonly string[])[] {
+  const [own = [], ...folders] = [getStem(path), ...listFolders(path).toReversed()]
+    .map(listOwnWords)
+    .filter((words) => words.length > 0);
+  return [own, ...folders.map((words) => [...words, ...own])];
 }
 
 /** Shortens each name that exceeds its room, and leaves the others as they are. */

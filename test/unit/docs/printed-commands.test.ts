@@ -120,6 +120,7 @@ const PRINTERS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^features\/serve\//, ['serve']],
   [/^features\/stacks\/setup\/|scaled-services/, ['deploy']],
   [/^features\/project\//, ['deploy', 'diff']],
+  [/^deploy\/project\//, ['check']],
   [/^features\/stacks\/(delete|names\/)/, ['delete']],
   [
     /^features\/stacks\/(apply-fix|rewrite-files|merge-fixes)|^base\/findings\/withheld-fixes/,

@@ -1,9 +1,9 @@
 // Tells an editor what each stack was deployed from. An unchanged or rejected stack has no resource that shows it.
 
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import { listNeeded } from '../../../deploy/project/stack-order.ts';
 import { toDisplayPath } from '../../../deploy/targets/targets.ts';
 import { getCombinedVerdict, type StackResult } from '../../../output/result/index.ts';
-import { listNeeded } from '../load/stack-order.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
 
 /** Returns the `inputs` for each judged stack of one environment. */

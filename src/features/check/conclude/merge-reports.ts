@@ -5,6 +5,7 @@ import { resolve } from '../../../base/host/index.ts';
 import type { Draft } from '../../../deploy/documents/finding-list.ts';
 import { buildResultDocument, summarizeRuns } from '../../../deploy/documents/result-document.ts';
 import { markAge } from '../../../deploy/pipeline/new-findings.ts';
+import { reportUnusable } from '../../../deploy/project/open-templates.ts';
 import { listTemplateUses } from '../../../input/discovery/index.ts';
 import {
   addRisks,
@@ -16,12 +17,7 @@ import {
 import type { SimulatedProject } from '../inspect/source.ts';
 import { listOtherStacks } from '../inspect/source.ts';
 import { changesNoInput } from '../load/changes-no-input.ts';
-import {
-  createEmptyProjectError,
-  type PartialResult,
-  reportUnchanged,
-  reportUnusable,
-} from '../open/unchecked.ts';
+import { createEmptyProjectError, type PartialResult, reportUnchanged } from '../open/unchecked.ts';
 import { listOwnParts } from '../select/select-environments.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
 import { mergeEnvironments } from './merge-environments.ts';

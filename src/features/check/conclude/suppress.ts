@@ -3,11 +3,11 @@
 import { getAtPath, type JsonValue, UserError } from '../../../base/common/index.ts';
 import { isSuppressed } from '../../../base/findings/index.ts';
 import { resolve } from '../../../base/host/index.ts';
+import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
 import { parseNestedTemplate } from '../../../deploy/targets/parse-nested.ts';
 import { readText } from '../../../deploy/targets/read-text.ts';
 import type { FindingResult } from '../../../output/result/index.ts';
 import type { SimulatedProject, SubjectFindings } from '../inspect/source.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
 import type { PartialResult } from '../open/unchecked.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
 

@@ -1,3 +1,5 @@
+import type { LoadedProject } from '../../../deploy/project/load-project.ts';
+import { listNeeded } from '../../../deploy/project/stack-order.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import {
   listsStacks,
@@ -6,8 +8,6 @@ import {
 } from '../../../input/discovery/index.ts';
 import { findOwningStack, type ResultDocument } from '../../../output/result/index.ts';
 import { listStackNames, renameStacks } from '../conclude/merge-results.ts';
-import type { LoadedProject } from '../load/load-project.ts';
-import { listNeeded } from '../load/stack-order.ts';
 
 /** Gives discovered stacks their reported names and order. They were simulated under their real names. */
 export function labelStacks(

@@ -3,6 +3,8 @@
 import { resolve } from '../../../base/host/index.ts';
 import { annotateInTurn } from '../../../deploy/documents/finding-list.ts';
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import type { LoadedProject } from '../../../deploy/project/load-project.ts';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import type { CheckRequest, Outcome } from '../../../deploy/requests/index.ts';
 import { readText } from '../../../deploy/targets/read-text.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
@@ -19,9 +21,7 @@ import {
   type ResultDocument,
 } from '../../../output/result/index.ts';
 import { deployEphemeral, deployOnce } from '../../stacks/index.ts';
-import type { LoadedProject } from '../load/load-project.ts';
 import { type Environment, openEnvironments } from '../open/open-environments.ts';
-import type { StackGroup } from '../open/stack-groups.ts';
 import { reuseOutcomes, type SimulationInputs } from '../simulate/reuse/reuse-outcomes.ts';
 
 /** Warnings that a fix must not cause. `VALUE-INVENTED` stands for an error. */

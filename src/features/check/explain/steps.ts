@@ -5,13 +5,13 @@ import { join } from '../../../base/host/index.ts';
 import { annotateFindings } from '../../../deploy/documents/finding-list.ts';
 import { renameTemporaryPaths } from '../../../deploy/documents/temporary-paths.ts';
 import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
+import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
 import type { CheckRequest, Outcome } from '../../../deploy/requests/index.ts';
 import { readScenario } from '../../../deploy/targets/targets.ts';
 import type { ResultDocument } from '../../../output/result/index.ts';
 import { isNewFault } from '../../../output/result/index.ts';
 import type { SimulatedProject } from '../inspect/source.ts';
 import { type BaseRevision, listTemporaryPaths } from '../load/base-revision.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
 import { narrowToFaults } from '../select/partial-check.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
 import { labelStacks } from './label-stacks.ts';
@@ -93,7 +93,7 @@ export const showFiles: ExplainStep = async (outcome, { base, all, loaded, reque
   const result = renameTemporaryPaths(outcome.result, [...copies.values()]);
   if (!request.quotesSources) return { ...outcome, result };
   const quoting = result.diagnosis.some((one) => one.appSource ?? one.causedBy)
-    ? await import('./causes/quote-sources.ts')
+    ? await import('../../../deploy/project/quote-sources.ts')
     : undefined;
   const stacks = all.flatMap(({ groups }) => groups.flatMap((group) => group.stacks));
   const lines = quoting?.quoteSources(result.diagnosis, stacks, loaded.files, base?.files);

@@ -2,10 +2,10 @@
 
 import { relative, resolve } from '../../../base/host/index.ts';
 import { extendCommand } from '../../../deploy/pipeline/next-step.ts';
+import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
 import { isSameStack } from '../../../deploy/targets/base-targets.ts';
 import { loadBuildComparison } from '../../../input/discovery/index.ts';
 import type { NextStep, ResultDocument } from '../../../output/result/index.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
 import { mayBeApplication, pairImageBuilds } from '../select/changed-builds.ts';
 import { listNamedInputs, reviewChanges } from './review-changes.ts';
 import type { SimulatedProject } from './source.ts';

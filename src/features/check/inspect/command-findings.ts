@@ -1,6 +1,7 @@
 // Reports the deploy commands and image builds that cannot work.
 
 import type { Finding } from '../../../base/findings/index.ts';
+import { resolveProjectPath } from '../../../deploy/project/open-templates.ts';
 import {
   type CommandFault,
   findBuildFaults,
@@ -9,7 +10,6 @@ import {
   type Project,
 } from '../../../input/discovery/index.ts';
 import { toFindingResult } from '../../../output/result/index.ts';
-import { resolveProjectPath } from '../open/open-project.ts';
 import type { FindingSource } from './source.ts';
 import { listStatedBuilds } from './stated-builds.ts';
 

@@ -2,13 +2,13 @@
 
 import { isGuess } from '../../../base/common/index.ts';
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import { resolveProjectPath } from '../../../deploy/project/open-templates.ts';
 import {
   findCommandWithout,
   findEarlierCommand,
   type ProjectStack,
 } from '../../../input/discovery/index.ts';
 import { toFindingResult } from '../../../output/result/index.ts';
-import { resolveProjectPath } from '../open/open-project.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
 import type { FindingSource, Report } from './source.ts';
 

@@ -1,9 +1,9 @@
 // A fault cannot excuse itself: that a default fails does not show that the deployment replaces it.
 
 import { identifySubject } from '../../../deploy/pipeline/finding-identity.ts';
+import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
 import { omitProgress } from '../../../deploy/requests/index.ts';
 import { type FindingResult, findOwningStack } from '../../../output/result/index.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
 import { restoreDefaults } from '../open/stand-in-defaults.ts';
 import { createGroupDeployer, runGroup } from '../simulate/update/run-group.ts';
 import { type FindingSource, INTERRUPTED, type Report } from './source.ts';

@@ -12,6 +12,7 @@ import {
 } from '../../../base/common/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
 import { getResourceDefinition, type UniqueKey } from '../../../cloudformation/resources/index.ts';
+import type { LoadedProject } from '../../../deploy/project/load-project.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { expandTarget } from '../../../deploy/targets/expand-target.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
@@ -25,7 +26,6 @@ import {
 } from '../../../input/language/index.ts';
 import type { Template } from '../../../input/template/index.ts';
 import { toFindingResult } from '../../../output/result/index.ts';
-import type { LoadedProject } from '../load/load-project.ts';
 import type { FindingSource } from './source.ts';
 
 const LISTENER_PRIORITY =

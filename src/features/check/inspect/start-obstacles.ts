@@ -1,6 +1,8 @@
 // Says why Docker cannot start the services of a changed stack.
 
 import { isDeployed } from '../../../deploy/outcomes/stack-outcome.ts';
+import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import {
   createFaultLookup,
@@ -8,8 +10,6 @@ import {
   replaceRejectedServices,
   simulateContinued,
 } from '../../stacks/index.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
-import type { StackGroup } from '../open/stack-groups.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
 
 /** Returns an instruction. Without Docker, one service that can start is reason enough to use it. */

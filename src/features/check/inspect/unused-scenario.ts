@@ -1,8 +1,8 @@
 import { UserError } from '../../../base/common/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
+import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
+import { resolveProjectPath } from '../../../deploy/project/open-templates.ts';
 import { toFindingResult } from '../../../output/result/index.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
-import { resolveProjectPath } from '../open/open-project.ts';
 import type { FindingSource } from './source.ts';
 
 /** An entry is used if any environment that has the scenario has its image, in either version. */

@@ -5,6 +5,10 @@ import { sep } from 'node:path';
 import type { Acceptance } from '../../../base/common/index.ts';
 import { existsSync, join, readFileSync, relative } from '../../../base/host/index.ts';
 import type { TemporaryPath } from '../../../deploy/documents/temporary-paths.ts';
+import { applyParametersFile } from '../../../deploy/project/given-parameters.ts';
+import type { LoadedProject } from '../../../deploy/project/load-project.ts';
+import { keepAssembly, keepPredecessors } from '../../../deploy/project/named-template.ts';
+import { sortStacks } from '../../../deploy/project/stack-order.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { toDockerfilePath } from '../../../deploy/targets/image-profiles.ts';
 import {
@@ -27,11 +31,7 @@ import {
   resolveRevision,
   type SourceVersions,
 } from '../../../input/discovery/index.ts';
-import { applyParametersFile } from './given-parameters.ts';
-import type { LoadedProject } from './load-project.ts';
-import { keepPredecessors } from './named-template.ts';
 import { noteStep } from './note-step.ts';
-import { sortStacks } from './stack-order.ts';
 
 export interface BaseRevision extends LoadedProject {
   /** Set if `root` is an assembly that the user gave. There is then no commit and no copy. */
@@ -75,7 +75,7 @@ export function readBaseRevision(
   outdir: string,
 ): BaseRevision {
   const { project } = head;
-  const { config: file, note, synthesize, templates } = request;
+  const { config: file, note, synthesize, templates, committedAssembly } = request;
   const revision = resolveRevision(project.directory, name);
   const behind = describeLaterCommits(revision);
   for (const { subject, reason } of behind) note?.(`${subject}: ${reason}`);
@@ -84,7 +84,11 @@ export function readBaseRevision(
   const load = (environment: string | undefined, copy?: BaseProject) => {
     const config = readProjectConfig(project.directory, { file, environment });
     const version = loadBaseProject(revision, root, config, { file, environment, templates }, copy);
-    return { ...version, listsStacks: config !== undefined && listsStacks(config) };
+    const only = committedAssembly && {
+      project: keepAssembly(version, committedAssembly),
+      environments: [],
+    };
+    return { ...version, ...only, listsStacks: config !== undefined && listsStacks(config) };
   };
   const base = load(request.environment);
   const { environments } = base;

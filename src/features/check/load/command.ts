@@ -1,8 +1,8 @@
+import type { LoadedProject } from '../../../deploy/project/load-project.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import type { BaseRevision } from './base-revision.ts';
-import type { LoadedProject } from './load-project.ts';
 
 /** What every stage of one check starts from. */
 export interface Command {

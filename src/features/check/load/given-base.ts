@@ -2,12 +2,16 @@
 
 import { UserError } from '../../../base/common/index.ts';
 import { existsSync, join, resolve } from '../../../base/host/index.ts';
+import {
+  findAssembly,
+  listAssemblies,
+  listUnmatched,
+} from '../../../deploy/project/given-assembly.ts';
+import type { LoadedProject } from '../../../deploy/project/load-project.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { type ImageAsset, openAssembly } from '../../../input/assembly/index.ts';
 import type { ProjectChoice } from '../../../input/discovery/index.ts';
 import { type BaseRevision, NO_INSTALLATION } from './base-revision.ts';
-import { findAssembly, listAssemblies, listUnmatched } from './given-assembly.ts';
-import type { LoadedProject } from './load-project.ts';
 
 const SHARED_FILES =
   "it uses the work tree's configuration, and its Dockerfiles for images that are not assets";

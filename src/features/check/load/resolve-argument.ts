@@ -11,10 +11,10 @@ import {
   resolve,
   statSync,
 } from '../../../base/host/index.ts';
+import { createRevisionError } from '../../../deploy/project/given-assembly.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { isFolder } from '../../../deploy/targets/targets.ts';
 import { findProjectDirectory, isTracked } from '../../../input/discovery/index.ts';
-import { createRevisionError } from './given-assembly.ts';
 
 /**
  * Returns a request whose `directory` is that of the project, with `templates` or `assembly` if the
@@ -40,8 +40,10 @@ export function resolveArgument(request: CheckRequest): CheckRequest {
   if (!isAssembly(path)) return request;
   if (request.base !== undefined) {
     // The revision has its own version of a committed assembly.
-    if (isTracked(join(path, 'manifest.json'))) return request;
-    throw createRevisionError('a cloud assembly', path, request.base);
+    if (!isTracked(join(path, 'manifest.json')))
+      throw createRevisionError('a cloud assembly', path, request.base);
+    const directory = findProjectDirectory(path);
+    return { ...request, directory, committedAssembly: relative(directory, path) || '.' };
   }
   const { context, allEnvironments, ...rest } = request;
   for (const [option, value] of Object.entries({ context, 'all-environments': allEnvironments }))

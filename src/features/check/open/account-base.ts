@@ -1,5 +1,6 @@
 // Opens a base for a check against the facts of an account.
 
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { isSameStack } from '../../../deploy/targets/base-targets.ts';
 import {
@@ -10,7 +11,6 @@ import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
 import { type OpenedBase, openBaseStacks } from './open-base.ts';
-import type { StackGroup } from './stack-groups.ts';
 
 /** Omits the stacks that only the base has, because the account says whether they exist. */
 export async function openAccountBase(

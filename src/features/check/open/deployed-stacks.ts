@@ -4,21 +4,16 @@ import { filterObjects, toObject } from '../../../base/common/index.ts';
 import { type Environment, getMember, toArray } from '../../../base/common/index.ts';
 import type { Draft } from '../../../deploy/documents/finding-list.ts';
 import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
-import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import type { LoadedProject } from '../../../deploy/project/load-project.ts';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import {
   findDeployedStack,
   preferDeployedValues,
 } from '../../../deploy/targets/deployed-targets.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
-import {
-  findUpdatingScript,
-  type ProjectChoice,
-  readProjectConfig,
-} from '../../../input/discovery/index.ts';
+import { findUpdatingScript, type ProjectChoice } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
-import type { LoadedProject } from '../load/load-project.ts';
 import type { OpenedPart } from './open-app.ts';
-import type { StackGroup } from './stack-groups.ts';
 
 export interface MatchedPart extends OpenedPart {
   /** The names of the stacks that are checked as updates. */
@@ -32,7 +27,6 @@ export function matchDeployedStacks(
   opened: OpenedPart,
   scenario: Scenario | undefined,
   loaded: LoadedProject,
-  request: CheckRequest,
 ): MatchedPart {
   if (!describesAccount(scenario)) return { ...opened, deployed: [], unmatched: [] };
   const { world } = scenario;
@@ -40,9 +34,7 @@ export function matchDeployedStacks(
   // Options can apply saved facts to another environment.
   const groups = local.length > 0 ? local : opened.groups;
   const stacks = listOwnStacks(groups);
-  const guessed = listGuessedNames(loaded, request);
-  const isGuessed = (stack: StackTarget) =>
-    !stack.fromAssembly && guessed.includes(stack.stackName);
+  const isGuessed = ({ isNameGuessed }: StackTarget) => isNameGuessed === true;
   const isDeployed = ({ stackName }: StackTarget) =>
     findDeployedStack(world, stackName) !== undefined;
   const isMissing = ({ stackName }: StackTarget) =>
@@ -121,21 +113,6 @@ function listOwnStacks(groups: readonly StackGroup[]): readonly StackTarget[] {
   return groups.flatMap(({ stacks, borrowed = [] }) =>
     stacks.filter(({ stackName }) => !borrowed.includes(stackName)),
   );
-}
-
-function listGuessedNames(
-  { project: { stacks, candidates = [] }, files }: LoadedProject,
-  { config: file, environment }: CheckRequest,
-): readonly string[] {
-  const configured = readProjectConfig(files.directory, { file, environment })?.settings.stacks;
-  const derived = candidates.flatMap(({ stack, isNameDerived }) =>
-    isNameDerived ? stack.template : [],
-  );
-  return stacks
-    .filter(
-      ({ name, template }) => derived.includes(template) && !Object.hasOwn(configured ?? {}, name),
-    )
-    .map(({ name }) => name);
 }
 
 function toChoice(

@@ -1,6 +1,8 @@
 import { basename } from 'node:path';
 import { computeDigest, getMember, parseObject, UserError } from '../../../base/common/index.ts';
 import { existsSync, join, readdirSync, relative, resolve } from '../../../base/host/index.ts';
+import { reportUnusable, toTargetOptions } from '../../../deploy/project/open-templates.ts';
+import { groupAppStacks } from '../../../deploy/project/stack-groups.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { joinPath } from '../../../deploy/targets/cdk/settings.ts';
 import { addLookedUpParameters } from '../../../deploy/targets/looked-up-parameters.ts';
@@ -17,7 +19,6 @@ import {
   listProjectFiles,
   type Project,
   type ProjectChoice,
-  type ProjectStack,
   rejectMalformed,
 } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
@@ -26,33 +27,13 @@ import type { AppRun } from './app-inputs/app-run.ts';
 import { openVariants } from './open-variants.ts';
 import { addAssumptions, EMPTY, type LocatedApp, type OpenedPart } from './opened-part.ts';
 import { rejectOtherStage } from './other-stage.ts';
-import { groupAppStacks } from './stack-groups.ts';
 import { createVariablePlaceholders, markPlaceholders } from './supplied-variables.ts';
-import { reportUnsynthesized, reportUnusable } from './unchecked.ts';
+import { reportUnsynthesized } from './unchecked.ts';
 
 export type { OpenedPart };
 
 const SERVICE_TYPE = /"AWS::(ECS::(ExpressGateway)?Service|AppRunner::Service)"/;
 const READ_HINT = 'Make the file readable.';
-
-/** The options of the command take precedence over the project's settings. */
-export function toTargetOptions(
-  target: string,
-  settings: Pick<ProjectStack, 'account' | 'region' | 'parameters'>,
-  request: CheckRequest,
-): TargetOptions {
-  const { account = settings.account, region = settings.region, images = {} } = request;
-  return {
-    target,
-    stacks: [],
-    invent: true,
-    images,
-    ...(request.tags && { tags: request.tags }),
-    parameterOverrides: { ...settings.parameters, ...request.parameterOverrides },
-    ...(account !== undefined && { account }),
-    ...(region !== undefined && { region }),
-  };
-}
 
 /** Runs the app a second time if it left an ARN empty that a workflow supplies. */
 export async function openProjectApp(

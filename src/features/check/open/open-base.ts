@@ -12,6 +12,12 @@ import { join, readdirSync, readFileSync, resolve } from '../../../base/host/ind
 import { renameTemporaryPaths } from '../../../deploy/documents/temporary-paths.ts';
 import type { InvalidBase } from '../../../deploy/pipeline/base-failure.ts';
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import { applyImages } from '../../../deploy/project/apply-images.ts';
+import type { LoadedProject } from '../../../deploy/project/load-project.ts';
+import { openTemplates, resolveProjectPath } from '../../../deploy/project/open-templates.ts';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
+import { listNeeded } from '../../../deploy/project/stack-order.ts';
+import { moveSupplied } from '../../../deploy/project/supplied.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { addBaseImages, omitGivenImages } from '../../../deploy/targets/base-images.ts';
 import {
@@ -23,6 +29,7 @@ import {
 import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
 import {
   findBaseApp,
+  omitEnvironment,
   type Project,
   type ProjectApp,
   selectBaseStage,
@@ -34,15 +41,9 @@ import {
   listTemporaryPaths,
   toBaseDockerfiles,
 } from '../load/base-revision.ts';
-import type { LoadedProject } from '../load/load-project.ts';
 import { noteStep } from '../load/note-step.ts';
-import { listNeeded } from '../load/stack-order.ts';
-import { moveSupplied } from './app-inputs/supplied.ts';
-import { applyImages } from './apply-images.ts';
 import { type OpenedPart, openProjectApp } from './open-app.ts';
-import { openTemplates, resolveProjectPath } from './open-project.ts';
 import { prepareGroups } from './prepare-groups.ts';
-import type { StackGroup } from './stack-groups.ts';
 import type { MissingAccess, PartialResult } from './unchecked.ts';
 
 /** The stacks to deploy before a group, and those that cannot be read. */
@@ -81,7 +82,14 @@ export async function openBaseStacks(
     note: createBaseNote(base, input),
   };
   const { project, head } = base;
-  const templates = await openTemplates(project, request, scenario);
+  // The base does without a borrowed environment wherever the change does.
+  const stacks = project.stacks.map((stack) => {
+    const next = changed.find(({ stackName }) => stackName === stack.name);
+    return next && stack.environmentIs
+      ? omitEnvironment(stack, project.environment, Object.keys(next.parameters))
+      : stack;
+  });
+  const templates = await openTemplates({ ...project, stacks }, request, scenario);
   const parts = new Map<ProjectApp | undefined, OpenedPart>([[undefined, templates]]);
   for (const app of head.apps) {
     const own = groups.filter((group) => group.app === app);

@@ -2,6 +2,10 @@ import { memoize } from '../../../base/common/index.ts';
 import type { Draft } from '../../../deploy/documents/finding-list.ts';
 import { describesAccount, describeUncheckedFacts } from '../../../deploy/pipeline/unread-facts.ts';
 import { validateWarningOptions } from '../../../deploy/pipeline/warning-policy.ts';
+import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
+import { openTemplates } from '../../../deploy/project/open-templates.ts';
+import { validateConfiguredServices } from '../../../deploy/project/pipeline-definitions.ts';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import { findUnknownScenarioNames } from '../../../deploy/seeding/unknown-names.ts';
 import { readSecrets } from '../../../deploy/targets/secret-values.ts';
@@ -16,7 +20,6 @@ import { validateOptions } from '../../stacks/index.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
 import { changesNoInput } from '../load/changes-no-input.ts';
 import type { Command } from '../load/command.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
 import { describeOmission, omitFailedApps } from '../select/further-apps.ts';
 import { omitGuessedLinks } from '../simulate/deployed/guessed-links.ts';
 import {
@@ -28,10 +31,8 @@ import {
 import { omitFacts, toLocalScenario } from './local-inputs.ts';
 import type { OpenedPart } from './open-app.ts';
 import { probeBaseApp } from './open-base.ts';
-import { openProject, openTemplates, validateParameterOverrides } from './open-project.ts';
-import { validateConfiguredServices } from './pipeline-definitions.ts';
+import { openProject, validateParameterOverrides } from './open-project.ts';
 import { prepareGroups } from './prepare-groups.ts';
-import type { StackGroup } from './stack-groups.ts';
 
 /** What to check of a further environment. */
 export interface Scope {
@@ -133,8 +134,10 @@ export async function openEnvironment(command: Command, scope?: Scope): Promise<
   const relevant = facts
     ? found.groups.map((one) => ({ ...one, stacks: omitGuessedLinks(one, project) }))
     : found.groups;
-  const opened = matchDeployedStacks({ ...found, groups: relevant }, facts, loaded, request);
-  const scenario = opened.unmatched.length > 0 ? facts && omitTakenNames(facts) : read;
+  const opened = matchDeployedStacks({ ...found, groups: relevant }, facts, loaded);
+  // A user who suppresses that warning says that the stack is new.
+  const mayHoldNames = opened.unmatched.length > 0 && !shared.ignore?.includes('STACK-NOT-MATCHED');
+  const scenario = mayHoldNames ? facts && omitTakenNames(facts) : read;
   const imports = scenario?.world['taken'] !== undefined && importsExistingResources(loaded.files);
   const version = { ...loaded, project };
   if (!names && !project.isPartial && found.unchecked.length === 0)

@@ -1,4 +1,9 @@
 import { UserError } from '../../../base/common/index.ts';
+import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
+import { addProjectImages } from '../../../deploy/project/group-images.ts';
+import { type LoadedProject, loadEnvironment } from '../../../deploy/project/load-project.ts';
+import { openTemplates, resolveProjectPath } from '../../../deploy/project/open-templates.ts';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import {
   type CheckRequest,
   omitProgress,
@@ -6,11 +11,6 @@ import {
 } from '../../../deploy/requests/index.ts';
 import { readScenario } from '../../../deploy/targets/targets.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
-import { type LoadedProject, loadEnvironment } from '../load/load-project.ts';
-import { addProjectImages } from './group-images.ts';
-import { openTemplates, resolveProjectPath } from './open-project.ts';
-import type { StackGroup } from './stack-groups.ts';
 import { replaceStandInDefaults } from './stand-in-defaults.ts';
 
 /** The stacks that one value of `--environment` selects. */

@@ -1,31 +1,12 @@
-import { isAbsolute } from 'node:path';
-import {
-  formatChoices,
-  omitUndefined,
-  suggestName,
-  UserError,
-} from '../../../base/common/index.ts';
+import { formatChoices, suggestName, UserError } from '../../../base/common/index.ts';
 import { join, receiveAbort } from '../../../base/host/index.ts';
-import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import { openTemplates, resolveProjectPath } from '../../../deploy/project/open-templates.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
-import { keepDeclaredParameters } from '../../../deploy/targets/base-targets.ts';
-import type { ProjectValues } from '../../../deploy/targets/resolve-target.ts';
-import { addOrigins, openTargets, resolveStackName } from '../../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
-import {
-  listProjectFiles,
-  mayShareExports,
-  type Project,
-  type ProjectApp,
-  type ProjectChoice,
-  type ProjectStack,
-  rejectMalformed,
-} from '../../../input/discovery/index.ts';
+import { listProjectFiles, type Project, type ProjectApp } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
-import { type OpenedPart, openProjectApp, toTargetOptions } from './open-app.ts';
+import { type OpenedPart, openProjectApp } from './open-app.ts';
 import { EMPTY } from './opened-part.ts';
-import { groupLinkedStacks } from './stack-groups.ts';
-import { reportUnusable } from './unchecked.ts';
 
 /** What a base says about the apps of a project. */
 interface AppComparison {
@@ -114,95 +95,6 @@ async function skipUnrelatedApp(
     return part;
   const reason = 'it could not be synthesized, and its source has no ECS or App Runner service';
   return { ...EMPTY, choices: [{ kind: 'app', subject, chosen: null, reason }] };
-}
-
-export function resolveProjectPath({ directory }: Project, path: string): string {
-  return isAbsolute(path) ? path : join(directory, path);
-}
-
-export async function openTemplates(
-  project: Project,
-  request: CheckRequest,
-  scenario: Scenario | undefined,
-): Promise<OpenedPart> {
-  const stacks: LinkedTarget[] = [];
-  const unchecked: OpenedPart['unchecked'][number][] = [];
-  for (const stack of project.stacks) {
-    await receiveAbort();
-    try {
-      stacks.push(...openTemplate(stack, project, request, scenario));
-    } catch (error) {
-      unchecked.push({ origin: stack.template, result: reportUnusable(error, stack.name) });
-    }
-  }
-  return {
-    groups: groupLinkedStacks(
-      stacks.map(keepDeclaredParameters),
-      new Map(project.stacks.map(({ name, group }) => [name, group])),
-    ),
-    unchecked,
-    choices: stacks.flatMap(listIgnoredParameters),
-    assemblies: [],
-  };
-}
-
-/** @throws UserError if a source of the values is malformed */
-export function toProjectValues(project: Project, stack: ProjectStack): ProjectValues {
-  rejectMalformed(stack.unread, project.directory);
-  const { parameters, parameterSources, origins } = stack;
-  const parametersFile = stack.parametersFile && resolveProjectPath(project, stack.parametersFile);
-  return omitUndefined({ parametersFile, parameters, parameterSources, origins });
-}
-
-function openTemplate(
-  stack: ProjectStack,
-  project: Project,
-  request: CheckRequest,
-  scenario: Scenario | undefined,
-): readonly LinkedTarget[] {
-  const { name, dependsOn = [] } = stack;
-  const target = resolveProjectPath(project, stack.template);
-  const { stacks, notes } = openTargets(
-    {
-      ...toTargetOptions(target, { ...project, ...stack, parameters: {} }, request),
-      ...(name !== resolveStackName({ target }) && { stackName: name }),
-      projectValues: toProjectValues(project, stack),
-    },
-    scenario,
-  );
-  for (const note of notes) request.note?.(note);
-  const importers = (project.otherImporters ?? [])
-    .filter((one) => one.stack.template !== stack.template && mayShareExports(one.stack, stack))
-    .flatMap(({ stack: { name: stackName }, names }) =>
-      names.map((exportName) => ({ stackName, exportName })),
-    );
-  return stacks.map((opened) => {
-    // The project also knows something about the inputs to which it gives no value.
-    const origins = (stack.origins ?? []).filter(
-      ({ input, name: key }) => input !== 'parameter' || !Object.hasOwn(opened.parameters, key),
-    );
-    const sources = Object.values(opened.parameterSources ?? {});
-    return {
-      ...addOrigins(opened, origins),
-      openParameters: Object.keys(getDeclarations(opened)).filter(
-        (key) => !stack.keptParameters?.includes(key),
-      ),
-      ...(stack.parameterVariables && { parameterVariables: stack.parameterVariables }),
-      ...(importers.length > 0 && { importers }),
-      ...(stack.renamedTo && { renamedTo: stack.renamedTo }),
-      ...(stack.isAttached && { isAttached: true as const }),
-      projectExports: project.exports ?? [],
-      dependsOn: [...dependsOn, ...sources.map((source) => source.stack)],
-    };
-  });
-}
-
-/** Like `aws cloudformation deploy`, a stack ignores the values that it does not declare. */
-function listIgnoredParameters(stack: LinkedTarget): readonly ProjectChoice[] {
-  const { ignoredParameters: names = [] } = stack;
-  if (names.length === 0) return [];
-  const reason = `the template does not declare ${names.join(', ')}`;
-  return [{ kind: 'parameters', subject: stack.stackName, chosen: null, reason }];
 }
 
 /** @throws UserError if no stack declares one of the names, and none was left unread */

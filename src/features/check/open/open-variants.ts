@@ -2,13 +2,13 @@
 
 import { type Environment, UserError } from '../../../base/common/index.ts';
 import { relative } from '../../../base/host/index.ts';
+import { describeSupplied, formatValue, type Supplied } from '../../../deploy/project/supplied.ts';
 import { readCdkSettings } from '../../../deploy/targets/cdk/settings.ts';
 import type { CdkSynthesis } from '../../../deploy/targets/cdk/synthesize.ts';
 import type { TargetOptions } from '../../../deploy/targets/targets.ts';
 import type { ProjectChoice } from '../../../input/discovery/index.ts';
 import { noteStep } from '../load/note-step.ts';
 import type { AppRun } from './app-inputs/app-run.ts';
-import { describeSupplied, formatValue, type Supplied } from './app-inputs/supplied.ts';
 import { listVariants, useOwnValues, type Variant } from './app-inputs/variants.ts';
 import { addAssumptions, EMPTY, type LocatedApp, type OpenedPart } from './opened-part.ts';
 

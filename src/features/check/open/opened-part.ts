@@ -1,8 +1,8 @@
 import type { TemporaryPath } from '../../../deploy/documents/temporary-paths.ts';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
+import type { Supplied } from '../../../deploy/project/supplied.ts';
 import type { ProjectApp, ProjectChoice } from '../../../input/discovery/index.ts';
 import { toStandIns } from './app-inputs/stand-in-origins.ts';
-import type { Supplied } from './app-inputs/supplied.ts';
-import type { StackGroup } from './stack-groups.ts';
 import type { PartialResult } from './unchecked.ts';
 
 /** The stacks of an app, or of a whole project. */

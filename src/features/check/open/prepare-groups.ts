@@ -1,10 +1,10 @@
+import { addProjectImages } from '../../../deploy/project/group-images.ts';
+import type { LoadedProject } from '../../../deploy/project/load-project.ts';
+import { addPipelineDefinitions } from '../../../deploy/project/pipeline-definitions.ts';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import type { ProjectChoice } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
-import type { LoadedProject } from '../load/load-project.ts';
-import { addProjectImages } from './group-images.ts';
-import { addPipelineDefinitions } from './pipeline-definitions.ts';
-import type { StackGroup } from './stack-groups.ts';
 import { replaceStandInDefaults } from './stand-in-defaults.ts';
 
 /**

@@ -11,6 +11,7 @@ import {
   isListedDependency,
   type LinkedTarget,
 } from '../../../deploy/planning/parameter-sources.ts';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import { getDeployedParameters } from '../../../deploy/targets/deployed-targets.ts';
 import { expandTarget, getTargetSources } from '../../../deploy/targets/expand-target.ts';
 import {
@@ -23,7 +24,6 @@ import {
   type ProjectStack,
 } from '../../../input/discovery/index.ts';
 import { viewStack } from '../../../input/language/index.ts';
-import type { StackGroup } from './stack-groups.ts';
 
 interface Replacement {
   readonly name: string;

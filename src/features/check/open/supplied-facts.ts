@@ -2,6 +2,7 @@
 
 import { getMember, toObject, toStrings } from '../../../base/common/index.ts';
 import { resolve } from '../../../base/host/index.ts';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import { listMissingImages, omitImageFacts } from '../../../deploy/targets/scenario-images.ts';
 import {
   findImagePusher,
@@ -16,7 +17,6 @@ import {
   listTemplateCreations,
   readStackNames,
 } from '../inspect/outside/project-names.ts';
-import type { StackGroup } from './stack-groups.ts';
 
 const DEPLOY_COMMAND =
   /\b(cloudformation (deploy|(create|update)-stack|execute-change-set)|(cdk|sam) deploy)\b/;

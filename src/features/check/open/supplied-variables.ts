@@ -1,8 +1,8 @@
 // Placeholders for the ARNs that a workflow passes to a CDK app in environment variables.
 
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import type { NamedValues, ProjectApp } from '../../../input/discovery/index.ts';
 import { createFakeArn } from '../../../input/language/index.ts';
-import type { StackGroup } from './stack-groups.ts';
 
 const EMPTY_ARN = /"(\w+)Arn":""/g;
 

@@ -1,7 +1,7 @@
 import { UserError } from '../../../base/common/index.ts';
 import { assignToStack } from '../../../base/findings/index.ts';
-import { buildRejectedOutcome } from '../../../deploy/documents/rejection.ts';
 import { buildResultDocument, summarizeRuns } from '../../../deploy/documents/result-document.ts';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import type { Project } from '../../../input/discovery/index.ts';
 import {
   buildUndeployedResult,
@@ -9,7 +9,6 @@ import {
   type ResultDocument,
 } from '../../../output/result/index.ts';
 import type { CheckedService } from '../simulate/starts/checked-service.ts';
-import type { StackGroup } from './stack-groups.ts';
 
 const ASSEMBLY_ROUTE =
   'To check without guesses, synthesize the app as your pipeline does, and run `overcast-cfn check --assembly <directory>`.';
@@ -36,18 +35,6 @@ export interface PartialResult extends Omit<StackGroup, 'stacks'> {
   readonly crash?: readonly string[];
   /** Set if the base has the same crash, and another stage synthesizes. */
   readonly isOldCrash?: true;
-}
-
-/**
- * Reports an input that cannot be used. What is an invalid option for `deploy`, such as a malformed
- * parameters file, here concerns only one stack.
- *
- * @throws the error itself if it is a bug
- */
-export function reportUnusable(error: unknown, stackName: string): ResultDocument {
-  const isOption = error instanceof UserError && error.code === 'InvalidOption';
-  const cause = isOption ? new UserError('InvalidTarget', error.message, error) : error;
-  return buildRejectedOutcome(cause, stackName, 0).result;
 }
 
 /** Stands for a comparison with a base that had no stack to simulate. */

@@ -10,12 +10,12 @@ import {
 } from '../../../deploy/planning/affected-stacks.ts';
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
 import { readFootprint, toExportName } from '../../../deploy/planning/stack-footprint.ts';
+import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
+import type { LoadedProject } from '../../../deploy/project/load-project.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { isSameStack } from '../../../deploy/targets/base-targets.ts';
 import { listChangedFiles, loadAgreements, mayBeInput } from '../../../input/discovery/index.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
-import type { LoadedProject } from '../load/load-project.ts';
 import { describeStack, readsFiles } from './environment-inputs.ts';
 
 type Stacks = readonly LinkedTarget[];

@@ -3,6 +3,9 @@
 import { computeDigest, isGuess } from '../../../base/common/index.ts';
 import { listSpellings, toForwardSlashes } from '../../../base/host/index.ts';
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
+import type { LoadedProject } from '../../../deploy/project/load-project.ts';
+import { openTemplates } from '../../../deploy/project/open-templates.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { readScenario } from '../../../deploy/targets/targets.ts';
 import {
@@ -10,9 +13,6 @@ import {
   type Project,
   type ProjectFiles,
 } from '../../../input/discovery/index.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
-import type { LoadedProject } from '../load/load-project.ts';
-import { openTemplates } from '../open/open-project.ts';
 import { prepareGroups } from '../open/prepare-groups.ts';
 
 const DATA_FILE = /\.(json|ya?ml|template|cfn|txt)$/i;

@@ -1,13 +1,13 @@
 // Decides what the apps of a further environment add to a check.
 
 import { isDeepStrictEqual } from 'node:util';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { isSelectorName, type Project, type ProjectApp } from '../../../input/discovery/index.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
 import type { OpenedPart } from '../open/open-app.ts';
 import { probeBaseApp } from '../open/open-base.ts';
-import type { StackGroup } from '../open/stack-groups.ts';
 import type { PartialResult } from '../open/unchecked.ts';
 
 /** Omits the apps that the first environment has with the same inputs. */

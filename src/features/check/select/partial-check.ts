@@ -1,10 +1,10 @@
 // Keeps the exit code of a check with `onlyAffected` equal to that of a check of all stacks.
 
+import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import type { ResultDocument } from '../../../output/result/index.ts';
 import { isNewError, isNewFault } from '../../../output/result/index.ts';
 import { validateTargets } from '../../stacks/validate.ts';
-import { toDeployRequest } from '../load/deploy-request.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
 import type { SelectedEnvironment } from './select-environments.ts';
 

@@ -2,6 +2,8 @@
 
 import { quoteShellWord, UserError } from '../../../base/common/index.ts';
 import { join } from '../../../base/host/index.ts';
+import { type LoadedProject, loadEnvironment } from '../../../deploy/project/load-project.ts';
+import { reportUnusable } from '../../../deploy/project/open-templates.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import {
   doubtBorrowedEnvironment,
@@ -19,9 +21,8 @@ import {
 import { lacksRuntime } from '../../stacks/index.ts';
 import { type BaseRevision, toBaseDockerfiles } from '../load/base-revision.ts';
 import type { Command } from '../load/command.ts';
-import { type LoadedProject, loadEnvironment } from '../load/load-project.ts';
 import { readsOnlyFirst } from '../open/open-environment.ts';
-import { type PartialResult, reportUnusable } from '../open/unchecked.ts';
+import type { PartialResult } from '../open/unchecked.ts';
 import { type CheckedEnvironment, checkEnvironment } from '../simulate/check-environment.ts';
 import { createIndirectChangeTest, describeInputs, type Inputs } from './environment-inputs.ts';
 import { listFurtherApps } from './further-apps.ts';

@@ -1,4 +1,6 @@
 import { type Draft, omitFindings } from '../../../deploy/documents/finding-list.ts';
+import type { LoadedProject } from '../../../deploy/project/load-project.ts';
+import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import type { Project, ProjectChoice } from '../../../input/discovery/index.ts';
@@ -6,10 +8,8 @@ import type { Scenario } from '../../../input/scenario/index.ts';
 import { formatNames, lacksRuntime, receiveSignals } from '../../stacks/index.ts';
 import type { NewDependency } from '../inspect/outside/new-dependencies.ts';
 import { type BaseRevision, listTemporaryPaths } from '../load/base-revision.ts';
-import type { LoadedProject } from '../load/load-project.ts';
 import type { OpenedPart } from '../open/open-app.ts';
 import { type OpenedEnvironment, openEnvironment, type Scope } from '../open/open-environment.ts';
-import type { StackGroup } from '../open/stack-groups.ts';
 import { type PartialResult, reportUnchanged } from '../open/unchecked.ts';
 import type { StackFilter } from '../select/changed-stacks.ts';
 import { describeAssembly } from '../select/environment-inputs.ts';

@@ -133,10 +133,10 @@ export function isSameId(declared: string, printed: string): boolean {
 
 /** A name that only follows from the file says nothing. Environments share a part of a stated name. */
 function hasOtherName(
-  { stackName, template, fromAssembly }: StackTarget,
+  { stackName, template, fromAssembly, isNameGuessed }: StackTarget,
   observed: string | undefined,
 ): boolean {
-  if (observed === undefined) return false;
+  if (observed === undefined || isNameGuessed) return false;
   if (!fromAssembly && stackName === resolveStackName({ target: template.file })) return false;
   return !`${observed}-`.startsWith(`${stackName}-`) && toStem(stackName) !== toStem(observed);
 }

@@ -1,6 +1,5 @@
 // An environment that only another stack has is a guess for this one, unless something links the two.
 
-import type { Origin } from '../../../base/common/index.ts';
 import { listSpecificSettings } from '../choose-settings.ts';
 import type { ChosenStack } from '../deploy/choose-stacks.ts';
 import type { Project, ProjectStack } from '../model.ts';
@@ -52,37 +51,54 @@ export function markBorrowers<One extends Stack>(
 }
 
 /**
- * Makes a guess of each environment that no linked stack has either.
+ * Takes from a stack an environment that no linked stack has either.
  *
- * @param omitsRejected - Leaves out a stack whose template does not allow the name
+ * @param isFurther - Leaves such a stack out, because the first environment has checked it
  */
-export function doubtBorrowedEnvironment(project: Project, omitsRejected: boolean): Project {
+export function doubtBorrowedEnvironment(project: Project, isFurther: boolean): Project {
   const { stacks, environment } = project;
   if (stacks.every(({ environmentIs }) => environmentIs === undefined)) return project;
   const isLinked = (a: ProjectStack, b: ProjectStack): boolean =>
     Boolean(a.dependsOn?.includes(b.name) || b.dependsOn?.includes(a.name));
-  const listLinked = (kind: ProjectStack['environmentIs']): ReadonlySet<ProjectStack> => {
-    const found = new Set(stacks.filter(({ environmentIs }) => environmentIs === kind));
+  const listLinked = (...kinds: ProjectStack['environmentIs'][]): ReadonlySet<ProjectStack> => {
+    const found = new Set(stacks.filter(({ environmentIs }) => kinds.includes(environmentIs)));
     for (const one of found) for (const other of stacks) if (isLinked(one, other)) found.add(other);
     return found;
   };
   const stated = listLinked('own');
-  const omitted = [...listLinked('rejected')].filter((one) => omitsRejected && !stated.has(one));
-  const toGuess = (origin: Origin): Origin =>
-    origin.source === `environment ${environment}` ? { ...origin, kind: 'assumed' } : origin;
+  const foreign = [...listLinked('rejected', 'borrowed')].filter((one) => !stated.has(one));
+  const omitted = isFurther ? foreign : [];
   const reason = `it is not for ${environment}`;
   return {
     ...project,
     stacks: stacks
       .filter((one) => !omitted.includes(one))
-      .map((one) =>
-        stated.has(one) || !one.origins ? one : { ...one, origins: one.origins.map(toGuess) },
-      ),
+      .map((one) => (foreign.includes(one) ? omitEnvironment(one, environment) : one)),
     choices: [
       ...project.choices,
       ...omitted.map(
         ({ template }) => ({ kind: 'template', subject: template, chosen: null, reason }) as const,
       ),
     ],
+  };
+}
+
+/** @param kept - The parameters that keep the name of the environment */
+export function omitEnvironment(
+  stack: ProjectStack,
+  environment: string | undefined,
+  kept: readonly string[] = [],
+): ProjectStack {
+  const { origins = [], parameters = {} } = stack;
+  const given = origins.filter(
+    ({ name, source }) => source === `environment ${environment}` && !kept.includes(name),
+  );
+  if (given.length === 0) return stack;
+  return {
+    ...stack,
+    origins: origins.filter((one) => !given.includes(one)),
+    parameters: Object.fromEntries(
+      Object.entries(parameters).filter(([key]) => given.every(({ name }) => name !== key)),
+    ),
   };
 }

@@ -47,6 +47,7 @@ export function assignGroups(
   ordered: readonly StackInterface[],
   dependencies: Dependencies,
   resolve: (pattern: Pattern) => Pattern,
+  areDeployedTogether: (one: StackInterface, other: StackInterface) => boolean,
 ): Separation {
   const listClaims = ({ claims }: StackInterface) =>
     claims.map(({ what, pattern }) => {
@@ -67,7 +68,8 @@ export function assignGroups(
   const rivals = new Map<StackInterface, readonly StackInterface[]>();
   const choices: ProjectChoice[] = [];
   const used = new Set([...dependencies.values()].flat());
-  for (const component of listComponents(ordered, dependencies)) {
+  const components = listComponents(ordered, dependencies);
+  for (const component of components) {
     const found: Group[] = [];
     for (const first of component.filter((stack) => !used.has(stack))) {
       const added = listInOrder([first], dependencies);
@@ -94,14 +96,34 @@ export function assignGroups(
     for (const stack of component) {
       const others = found.filter(({ stacks }) => !stacks.has(stack));
       const claimants = listClaims(stack)
-        .filter(({ value }) => value !== ANY_VALUE && !value.includes('*'))
+        .filter(isKnown)
         .flatMap(({ what, value }) =>
           others.flatMap(({ owners }) => owners.get(what)?.get(value) ?? []),
         );
       rivals.set(stack, [...new Set(claimants)]);
     }
   }
+  // Stacks without a link have separate accounts here, but one command deploys them to the same.
+  const owners = new Map<string, StackInterface[]>();
+  for (const component of components[1] ? components : []) {
+    for (const stack of component) {
+      const names = listClaims({ ...stack, claims: stack.claims.filter(({ isName }) => isName) });
+      for (const { what, value } of names.filter(isKnown)) {
+        const earlier = owners.get(`${what} ${value}`) ?? [];
+        owners.set(`${what} ${value}`, [...earlier, stack]);
+        for (const other of earlier) {
+          if (component.includes(other) || !areDeployedTogether(stack, other)) continue;
+          rivals.set(stack, [...new Set([...(rivals.get(stack) ?? []), other])]);
+          rivals.set(other, [...new Set([...(rivals.get(other) ?? []), stack])]);
+        }
+      }
+    }
+  }
   return { groups, rivals, choices };
+}
+
+function isKnown({ value }: { readonly value: string }): boolean {
+  return value !== ANY_VALUE && !value.includes('*');
 }
 
 /** Splits the stacks into sets without a dependency between them. */

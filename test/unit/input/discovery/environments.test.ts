@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { loadProject } from '../../../../src/features/check/load/load-project.ts';
+import { loadProject } from '../../../../src/deploy/project/load-project.ts';
 import {
   discoverProject,
   listProjectFiles,

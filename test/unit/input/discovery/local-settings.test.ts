@@ -3,7 +3,7 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { nextInt, seedRandom, UserError } from '../../../../src/base/common/index.ts';
-import { loadProject } from '../../../../src/features/check/load/load-project.ts';
+import { loadProject } from '../../../../src/deploy/project/load-project.ts';
 import { findOnlyTarget } from '../../../../src/features/project/only-target.ts';
 import { check } from '../../../../src/index.ts';
 import { findBundlePath } from '../../../../src/input/discovery/bundle-paths.ts';

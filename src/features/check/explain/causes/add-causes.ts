@@ -6,6 +6,7 @@ import { resolve } from '../../../../base/host/index.ts';
 import { annotateFindings } from '../../../../deploy/documents/finding-list.ts';
 import { listReplacedResources } from '../../../../deploy/fixes/review.ts';
 import { type Correction, summarizeCorrections } from '../../../../deploy/fixes/spelling.ts';
+import { listNoEchoTexts } from '../../../../deploy/project/public-lines.ts';
 import type { CheckRequest, Outcome } from '../../../../deploy/requests/index.ts';
 import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
 import {
@@ -27,12 +28,7 @@ import {
 } from '../../../../output/result/index.ts';
 import { listNamedInputs } from '../../inspect/review-changes.ts';
 import type { CheckedEnvironment } from '../../simulate/check-environment.ts';
-import {
-  type DescribedEdits,
-  describeEdits,
-  listNoEchoTexts,
-  restoresWholeValues,
-} from './describe-edits.ts';
+import { type DescribedEdits, describeEdits, restoresWholeValues } from './describe-edits.ts';
 import {
   areAdjacent,
   type FileEdit,

@@ -2,6 +2,7 @@
 
 import { getAtPath, isObject, type JsonValue, jsonEquals } from '../../../../base/common/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
+import { readTemplate } from '../../../../deploy/project/public-lines.ts';
 import type { ProjectFiles } from '../../../../input/discovery/index.ts';
 import { listReferencedNames } from '../../../../input/language/index.ts';
 import {
@@ -16,7 +17,7 @@ import {
   type ResultDocument,
 } from '../../../../output/result/index.ts';
 import type { CheckedEnvironment } from '../../simulate/check-environment.ts';
-import { type Difference, listDifferences, readTemplate } from './describe-edits.ts';
+import { type Difference, listDifferences } from './describe-edits.ts';
 import { editFiles, type FileEdit, listWords } from './edits.ts';
 
 interface Change {

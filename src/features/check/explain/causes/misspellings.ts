@@ -3,9 +3,9 @@
 import { readMeantName } from '../../../../base/common/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
 import { type Correction, findCorrection } from '../../../../deploy/fixes/spelling.ts';
+import { readTemplate } from '../../../../deploy/project/public-lines.ts';
 import type { ProjectFiles } from '../../../../input/discovery/index.ts';
 import type { FindingResult } from '../../../../output/result/index.ts';
-import { readTemplate } from './describe-edits.ts';
 import { editFiles, type FileEdit } from './edits.ts';
 
 /**

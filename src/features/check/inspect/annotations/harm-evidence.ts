@@ -1,6 +1,6 @@
 // Weighs the harm that a deployment has found against what only the project and its base show.
 
-import { getMember, isGuess, jsonEquals, toObject } from '../../../../base/common/index.ts';
+import { isGuess, jsonEquals } from '../../../../base/common/index.ts';
 import { toForwardSlashes } from '../../../../base/host/index.ts';
 import { NO_SUCCESSOR } from '../../../../deploy/checks/update-cost/data-loss.ts';
 import { isDeployed } from '../../../../deploy/outcomes/stack-outcome.ts';
@@ -10,6 +10,7 @@ import {
   findTimelySecret,
   type ProjectFiles,
 } from '../../../../input/discovery/index.ts';
+import { viewTemplate } from '../../../../input/language/index.ts';
 import {
   type FindingResult,
   findOwningStack,
@@ -61,16 +62,16 @@ function findNewHome(
   { head, base }: Versions,
 ): string | undefined {
   const list = (stacks: Versions['head'], name: string) =>
-    toObject(stacks.find((one) => one.stackName === name)?.template.body['Resources']);
-  const old = list(base, stackName)[logicalId ?? ''];
-  const isEqual = (next: typeof old, key: string): boolean =>
-    jsonEquals(getMember(old, key) ?? null, getMember(next, key) ?? null);
-  return head.find((one) =>
-    Object.entries(list(head, one.stackName)).some(
-      ([id, next]) =>
-        !Object.hasOwn(list(base, one.stackName), id) &&
-        isEqual(next, 'Type') &&
-        (id === logicalId || isEqual(next, 'Properties')),
+    stacks
+      .filter((one) => one.stackName === name)
+      .flatMap(({ template }) => viewTemplate(template).listResources());
+  const old = list(base, stackName).find((one) => one.logicalId === logicalId);
+  return head.find((stack) =>
+    list(head, stack.stackName).some(
+      (next) =>
+        next.type === old?.type &&
+        list(base, stack.stackName).every((one) => one.logicalId !== next.logicalId) &&
+        (next.logicalId === logicalId || jsonEquals(next.properties, old.properties)),
     ),
   )?.stackName;
 }

@@ -7,7 +7,7 @@ import {
   toArray,
   toObject,
 } from '../../../../base/common/index.ts';
-import type { DeclaredResource } from './resources.ts';
+import type { DeclaredResource } from '../../../../deploy/project/declared-resources.ts';
 
 export interface PipelineAction {
   readonly pipeline: DeclaredResource;

@@ -1,10 +1,6 @@
 // Compares each ECS deploy action with the services and builds of the project.
 
 import { getMember, isMisspelling, toArray, UNKNOWN_PART } from '../../../../base/common/index.ts';
-import type { ProjectFiles } from '../../../../input/discovery/index.ts';
-import type { PartialText } from '../../../../input/language/index.ts';
-import { type Comparison, listActions, type PipelineAction } from './actions.ts';
-import { type DefinitionsFile, readBuiltFile, readSourceFile } from './definitions-file.ts';
 import {
   type DeclaredResource,
   evaluateName,
@@ -13,7 +9,11 @@ import {
   PARAMETER,
   selectNamed,
   UNREAD,
-} from './resources.ts';
+} from '../../../../deploy/project/declared-resources.ts';
+import type { ProjectFiles } from '../../../../input/discovery/index.ts';
+import type { PartialText } from '../../../../input/language/index.ts';
+import { type Comparison, listActions, type PipelineAction } from './actions.ts';
+import { type DefinitionsFile, readBuiltFile, readSourceFile } from './definitions-file.ts';
 
 export interface ActionComparison extends Comparison {
   readonly action: PipelineAction;

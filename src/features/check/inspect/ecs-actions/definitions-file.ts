@@ -10,9 +10,9 @@ import {
   toArray,
   UNKNOWN_PART,
 } from '../../../../base/common/index.ts';
+import { type DeclaredResource, mayEqual } from '../../../../deploy/project/declared-resources.ts';
 import { type ProjectFiles, readBuildSpec } from '../../../../input/discovery/index.ts';
 import type { Comparison, PipelineAction } from './actions.ts';
-import { type DeclaredResource, mayEqual } from './resources.ts';
 
 export interface DefinitionsFile {
   readonly comparisons: readonly Comparison[];

@@ -1,19 +1,22 @@
 // Reports the ECS deploy actions of CodePipeline that disagree with the project.
 
 import { getAtPath, getMember, jsonEquals, UNKNOWN_PART } from '../../../../base/common/index.ts';
+import {
+  listDeclaredResources,
+  toAppStack,
+} from '../../../../deploy/project/declared-resources.ts';
+import { type LoadedProject, loadEnvironment } from '../../../../deploy/project/load-project.ts';
+import type { StackGroup } from '../../../../deploy/project/stack-groups.ts';
 import type { CheckRequest } from '../../../../deploy/requests/index.ts';
 import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
 import { readConstructSources } from '../../../../input/assembly/index.ts';
 import { type FindingResult, toFindingResult } from '../../../../output/result/index.ts';
 import type { BaseRevision } from '../../load/base-revision.ts';
-import { type LoadedProject, loadEnvironment } from '../../load/load-project.ts';
-import type { StackGroup } from '../../open/stack-groups.ts';
 import type { CheckedEnvironment } from '../../simulate/check-environment.ts';
 import type { Report, SimulatedProject } from '../source.ts';
 import type { PipelineAction } from './actions.ts';
 import { compareActions } from './compare.ts';
-import { openTemplateStacks, toAppStack } from './open-stacks.ts';
-import { listDeclaredResources } from './resources.ts';
+import { openTemplateStacks } from './open-stacks.ts';
 
 const CODE = 'PIPELINE-CANNOT-DEPLOY';
 

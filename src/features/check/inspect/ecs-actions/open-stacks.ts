@@ -1,11 +1,10 @@
 import { isGuess, toObject } from '../../../../base/common/index.ts';
-import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
+import type { DeclaredStack } from '../../../../deploy/project/declared-resources.ts';
+import { toDeployRequest } from '../../../../deploy/project/deploy-request.ts';
+import type { LoadedProject } from '../../../../deploy/project/load-project.ts';
+import { openTemplates } from '../../../../deploy/project/open-templates.ts';
 import type { CheckRequest } from '../../../../deploy/requests/index.ts';
 import { readScenario } from '../../../../deploy/targets/targets.ts';
-import { toDeployRequest } from '../../load/deploy-request.ts';
-import type { LoadedProject } from '../../load/load-project.ts';
-import { openTemplates } from '../../open/open-project.ts';
-import type { DeclaredStack } from './resources.ts';
 
 const RELEVANT = /AWS::(CodePipeline|CodeBuild|ECS|CloudFormation::Stack)/;
 
@@ -43,8 +42,4 @@ export async function openTemplateStacks(
     };
   });
   return { stacks: opened, unusable: unchecked.map(({ origin }) => origin) };
-}
-
-export function toAppStack(target: LinkedTarget): DeclaredStack {
-  return { target, unknown: [] };
 }

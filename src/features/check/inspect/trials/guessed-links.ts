@@ -1,6 +1,8 @@
 // An update runs without guessed links, because a guess that differs in the base would look like a change.
 
 import { UserError } from '../../../../base/common/index.ts';
+import { type LoadedProject, loadEnvironment } from '../../../../deploy/project/load-project.ts';
+import { listNeeded } from '../../../../deploy/project/stack-order.ts';
 import {
   getProjectSources,
   type Project,
@@ -8,8 +10,6 @@ import {
 } from '../../../../input/discovery/index.ts';
 import { expandStack, viewStack, walkStack } from '../../../../input/language/index.ts';
 import { findOwningStack, isNewError } from '../../../../output/result/index.ts';
-import { type LoadedProject, loadEnvironment } from '../../load/load-project.ts';
-import { listNeeded } from '../../load/stack-order.ts';
 import type { CheckedEnvironment, Comparison } from '../../simulate/check-environment.ts';
 import type { Trial } from './trial.ts';
 

@@ -1,7 +1,7 @@
 // Linked templates that claim the same name get separate accounts, because they can be alternatives.
 
+import { listNeeded } from '../../../../deploy/project/stack-order.ts';
 import type { BaseRevision } from '../../load/base-revision.ts';
-import { listNeeded } from '../../load/stack-order.ts';
 import type { Comparison } from '../../simulate/check-environment.ts';
 import type { Trial } from './trial.ts';
 

@@ -2,6 +2,7 @@
 
 import { assertNever } from '../../../../base/common/index.ts';
 import { identifySubject } from '../../../../deploy/pipeline/finding-identity.ts';
+import { toDeployRequest } from '../../../../deploy/project/deploy-request.ts';
 import { type Outcome, omitProgress } from '../../../../deploy/requests/index.ts';
 import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
 import {
@@ -11,7 +12,6 @@ import {
   isUpdateCost,
   type ResultDocument,
 } from '../../../../output/result/index.ts';
-import { toDeployRequest } from '../../load/deploy-request.ts';
 import {
   type CheckedEnvironment,
   type Comparison,

@@ -1,9 +1,9 @@
 import { selectAffectedStacks } from '../../../../deploy/planning/affected-stacks.ts';
+import type { LoadedProject } from '../../../../deploy/project/load-project.ts';
+import type { StackGroup } from '../../../../deploy/project/stack-groups.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 import type { FindingResult } from '../../../../output/result/index.ts';
 import type { BaseRevision } from '../../load/base-revision.ts';
-import type { LoadedProject } from '../../load/load-project.ts';
-import type { StackGroup } from '../../open/stack-groups.ts';
 
 /** A repetition of the check under a condition that the project does not state. */
 export interface Trial {

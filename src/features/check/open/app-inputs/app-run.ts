@@ -1,12 +1,12 @@
 // What the attempts to run one CDK app share, and how one of them fails.
 
+import type { Supplied } from '../../../../deploy/project/supplied.ts';
 import type { CheckRequest } from '../../../../deploy/requests/index.ts';
 import type { AppError } from '../../../../deploy/targets/cdk/failure.ts';
 import type { CdkProjectOptions } from '../../../../deploy/targets/cdk-app.ts';
 import type { AppHints, Project } from '../../../../input/discovery/index.ts';
 import type { LocatedApp } from '../opened-part.ts';
 import type { Evidence } from './next-attempt.ts';
-import type { Supplied } from './supplied.ts';
 
 export interface AppRun {
   readonly app: LocatedApp;

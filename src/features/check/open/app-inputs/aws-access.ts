@@ -1,6 +1,12 @@
 // Decides which runs of a CDK app are the user's own, and explains a failure of any other.
 
 import { UserError } from '../../../../base/common/index.ts';
+import {
+  formatValue,
+  isHidden,
+  type Supplied,
+  type SuppliedValue,
+} from '../../../../deploy/project/supplied.ts';
 import type { OwnRun } from '../../../../deploy/targets/cdk/credentials.ts';
 import { lacksCredentials } from '../../../../deploy/targets/cdk/missing-input.ts';
 import { readCdkSettings } from '../../../../deploy/targets/cdk/settings.ts';
@@ -8,7 +14,6 @@ import { namesEnvironment } from '../../../../input/discovery/index.ts';
 import type { MissingAccess } from '../unchecked.ts';
 import type { AppRun, Failure } from './app-run.ts';
 import { formatRepeatedCommand } from './next-command.ts';
-import { formatValue, isHidden, type Supplied, type SuppliedValue } from './supplied.ts';
 
 /** The failure of a run without credentials, of an app that calls AWS. */
 export class WithheldError extends UserError {

@@ -3,11 +3,11 @@
 import { basename, extname, sep } from 'node:path';
 import { type Environment, escapeRegExp } from '../../../../base/common/index.ts';
 import { join, realpathSync } from '../../../../base/host/index.ts';
+import type { ExampleFile } from '../../../../deploy/project/supplied.ts';
 import type { AppHints } from '../../../../input/discovery/index.ts';
 import { listNamed } from './find-suspects.ts';
 import type { Evidence } from './next-attempt.ts';
 import { findEnvironmentField, listStandIns } from './suggest-values.ts';
-import type { ExampleFile } from './supplied.ts';
 
 /** A whole value that marks the place for a real one, such as `<account id>` or `YOUR_REGION`. */
 const FILLER = /(?<=[:=[,] *)(["']?)(?:<([\w -]+)>|your[-_]([\w-]+))\1(?=[,;\]} ]|$)/gim;

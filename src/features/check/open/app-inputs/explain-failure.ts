@@ -2,6 +2,13 @@
 
 import { mayNameSecret, UserError } from '../../../../base/common/index.ts';
 import { relative } from '../../../../base/host/index.ts';
+import {
+  type AppInput,
+  BLANK,
+  isHidden,
+  isSameInput,
+  type Supplied,
+} from '../../../../deploy/project/supplied.ts';
 import { appendOutput } from '../../../../deploy/targets/cdk/failure.ts';
 import { suggestCredentials } from '../../../../deploy/targets/cdk/missing-input.ts';
 import { formatAppSettings, isSelectorName } from '../../../../input/discovery/index.ts';
@@ -11,7 +18,6 @@ import { canSupply, listNamed, mentions, removeRepeats } from './find-suspects.t
 import { listBlamed, listRejected } from './next-attempt.ts';
 import { formatNextCommand } from './next-command.ts';
 import { listDemanded } from './source-reads.ts';
-import { type AppInput, BLANK, isHidden, isSameInput, type Supplied } from './supplied.ts';
 
 type Setting = AppInput & { readonly value: string };
 

@@ -1,12 +1,12 @@
 // Decides which of the inputs that a CDK app did not find can have made it fail.
 
 import { escapeRegExp } from '../../../../base/common/index.ts';
+import { type AppInput, isSameInput } from '../../../../deploy/project/supplied.ts';
 import { listRequestedNames } from '../../../../deploy/targets/cdk/missing-input.ts';
 import type { Miss } from '../../../../deploy/targets/cdk/observer.ts';
 import { isSelectorName } from '../../../../input/discovery/index.ts';
 import { judgeNeed } from './source-reads.ts';
 import { findEnvironmentField, isSwitchName } from './suggest-values.ts';
-import { type AppInput, isSameInput } from './supplied.ts';
 
 /** Variables of tools and credentials, which are never supplied. */
 const RESERVED_VARIABLE =

@@ -1,6 +1,11 @@
 // Chooses what to supply to a CDK app after it failed.
 
 import type { Environment } from '../../../../base/common/index.ts';
+import {
+  type AppInput,
+  isSameInput,
+  type SuppliedValue,
+} from '../../../../deploy/project/supplied.ts';
 import type { Miss } from '../../../../deploy/targets/cdk/observer.ts';
 import { type AppHints, isSelectorName } from '../../../../input/discovery/index.ts';
 import {
@@ -14,7 +19,6 @@ import {
 } from './find-suspects.ts';
 import { judgeNeed, listDemanded } from './source-reads.ts';
 import { isSwitchName, suggestValues, toCamelCase } from './suggest-values.ts';
-import { type AppInput, isSameInput, type SuppliedValue } from './supplied.ts';
 
 const SERVICE_CODE = /(Fargate|Ec2|Cfn)Service\b|apprunner/i;
 const SERVICE_SWITCH =

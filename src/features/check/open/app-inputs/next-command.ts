@@ -6,9 +6,14 @@ import {
   quoteShellWord,
   selectForShell,
 } from '../../../../base/common/index.ts';
+import {
+  type AppInput,
+  BLANK,
+  formatAssignment,
+  type SuppliedValue,
+} from '../../../../deploy/project/supplied.ts';
 import type { CheckRequest } from '../../../../deploy/requests/index.ts';
 import { canSupply } from './find-suspects.ts';
-import { type AppInput, BLANK, formatAssignment, type SuppliedValue } from './supplied.ts';
 
 /** Values that are too plain to be a secret: short words and numbers, host names and ARNs. */
 const PLAIN_VALUE =

@@ -1,7 +1,7 @@
 // Judges from the source of a CDK app whether it can do without an input.
 
 import { escapeRegExp } from '../../../../base/common/index.ts';
-import type { AppInput } from './supplied.ts';
+import type { AppInput } from '../../../../deploy/project/supplied.ts';
 
 /** The text around the name of an input. */
 interface Read {

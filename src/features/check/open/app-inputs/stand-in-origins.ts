@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { StandIn } from '../../../../base/common/index.ts';
+import type { Supplied } from '../../../../deploy/project/supplied.ts';
 import { isSelectorName } from '../../../../input/discovery/index.ts';
-import type { Supplied } from './supplied.ts';
 
 /** A shorter text, or a number, occurs in templates by chance. */
 const DISTINCT = /^(?!\d+$).{6}/;

@@ -1,6 +1,7 @@
 // Lists the values to try for an input of a CDK app.
 
 import { type Environment, isSecretName } from '../../../../base/common/index.ts';
+import type { AppInput } from '../../../../deploy/project/supplied.ts';
 import {
   type AppHints,
   isSelectorName,
@@ -8,7 +9,6 @@ import {
 } from '../../../../input/discovery/index.ts';
 import { generateCandidates } from '../../../../input/language/index.ts';
 import { findConversion } from './source-reads.ts';
-import type { AppInput } from './supplied.ts';
 
 /** The stand-in for the name of a file. The app finds it empty. */
 export const EMPTY_FILE = 'dist/placeholder.txt';

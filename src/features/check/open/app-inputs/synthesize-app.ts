@@ -11,6 +11,15 @@ import {
   relative,
 } from '../../../../base/host/index.ts';
 import {
+  type AppInput,
+  BLANK,
+  formatValue,
+  isSameInput,
+  type Supplied,
+  type SuppliedValue,
+  toNamedValues,
+} from '../../../../deploy/project/supplied.ts';
+import {
   chooseEnvironment,
   readProfileRegion,
 } from '../../../../deploy/targets/cdk/environment.ts';
@@ -42,15 +51,6 @@ import {
 } from './next-attempt.ts';
 import { formatNextCommand } from './next-command.ts';
 import { EMPTY_FILE, findEnvironmentField, listStandIns } from './suggest-values.ts';
-import {
-  type AppInput,
-  BLANK,
-  formatValue,
-  isSameInput,
-  type Supplied,
-  type SuppliedValue,
-  toNamedValues,
-} from './supplied.ts';
 
 export interface SuppliedSynthesis extends CdkSynthesis {
   readonly supplied: Supplied;

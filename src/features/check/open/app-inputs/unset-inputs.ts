@@ -1,13 +1,13 @@
 // An app can succeed without an input, and write `undefined` or `None` into a stack instead.
 
 import { escapeRegExp, type Origin } from '../../../../base/common/index.ts';
+import { type AppInput, isSameInput, type Supplied } from '../../../../deploy/project/supplied.ts';
 import { readMisses } from '../../../../deploy/targets/cdk/observer.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 import { type ProjectApp, splitWords } from '../../../../input/discovery/index.ts';
 import type { OpenedPart } from '../opened-part.ts';
 import type { AppRun } from './app-run.ts';
 import { canSupply, listRequired, listUnset, mentions, removeRepeats } from './find-suspects.ts';
-import { type AppInput, isSameInput, type Supplied } from './supplied.ts';
 import { MISSING_WORD } from './synthesize-app.ts';
 
 /** A text without spaces, because prose and code have these words too. */

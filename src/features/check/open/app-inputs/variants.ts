@@ -1,12 +1,17 @@
 // The ways to run a CDK app that the commands of a project describe.
 
 import {
+  type AppInput,
+  isSameInput,
+  type Supplied,
+  toNamedValues,
+} from '../../../../deploy/project/supplied.ts';
+import {
   type AppCommand,
   isSelectorName,
   type NamedValues,
   type ProjectApp,
 } from '../../../../input/discovery/index.ts';
-import { type AppInput, isSameInput, type Supplied, toNamedValues } from './supplied.ts';
 
 export interface Variant extends Supplied {
   /** The file of the command. Undefined for `cdk.json` alone. */

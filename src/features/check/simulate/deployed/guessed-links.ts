@@ -3,8 +3,8 @@
 import { memoizeWeakly } from '../../../../base/common/index.ts';
 import { selectAffectedStacks } from '../../../../deploy/planning/affected-stacks.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
+import type { StackGroup } from '../../../../deploy/project/stack-groups.ts';
 import type { Project, ProjectChoice } from '../../../../input/discovery/index.ts';
-import type { StackGroup } from '../../open/stack-groups.ts';
 import { type GroupDeployer, runGroup } from '../update/run-group.ts';
 import {
   addDependencies,

@@ -1,7 +1,7 @@
 // Runs a group as it is deployed, and lets its guesses excuse what rests on them.
 
+import type { StackGroup } from '../../../../deploy/project/stack-groups.ts';
 import type { OpenedEnvironment } from '../../open/open-environment.ts';
-import type { StackGroup } from '../../open/stack-groups.ts';
 import type { Route } from '../select-route.ts';
 import type { GroupRun, Stacks } from './group-run.ts';
 import { runWithGuesses } from './guessed-links.ts';

@@ -1,10 +1,10 @@
 // Lists the problems of the templates that nothing deploys. They never decide the verdict.
 
+import type { LoadedProject } from '../../../../deploy/project/load-project.ts';
 import { DEFAULTS, type ResolvedDeploy } from '../../../../deploy/requests/index.ts';
 import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
 import type { Project, ProjectChoice } from '../../../../input/discovery/index.ts';
 import { getCombinedVerdict, type ResultDocument } from '../../../../output/result/index.ts';
-import type { LoadedProject } from '../../load/load-project.ts';
 import type { OpenedPart } from '../../open/open-app.ts';
 import { createGroupDeployer, runGroup } from '../update/run-group.ts';
 

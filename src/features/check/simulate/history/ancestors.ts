@@ -3,6 +3,7 @@
 import { mkdirSync } from 'node:fs';
 import { memoize, UserError } from '../../../../base/common/index.ts';
 import { join } from '../../../../base/host/index.ts';
+import type { LoadedProject } from '../../../../deploy/project/load-project.ts';
 import { type CheckRequest, omitProgress } from '../../../../deploy/requests/index.ts';
 import {
   type History,
@@ -13,7 +14,6 @@ import {
   readHistory,
 } from '../../../../input/discovery/index.ts';
 import { type BaseRevision, readBaseRevision } from '../../load/base-revision.ts';
-import type { LoadedProject } from '../../load/load-project.ts';
 
 /** What the searches of a command have learned so far. */
 interface Knowledge {

@@ -14,6 +14,8 @@
 
 import { UserError } from '../../../../base/common/index.ts';
 import { chooseRuntime } from '../../../../deploy/planning/choose-runtime.ts';
+import { reportUnusable } from '../../../../deploy/project/open-templates.ts';
+import type { StackGroup } from '../../../../deploy/project/stack-groups.ts';
 import {
   formatServiceId,
   type Outcome,
@@ -26,8 +28,6 @@ import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
 import { lacksRuntime } from '../../../stacks/index.ts';
 import { noteStep } from '../../load/note-step.ts';
 import type { OpenedEnvironment } from '../../open/open-environment.ts';
-import type { StackGroup } from '../../open/stack-groups.ts';
-import { reportUnusable } from '../../open/unchecked.ts';
 import { applySimulation, applyStarts } from '../results/apply-starts.ts';
 import { createGroupDeployer, runGroup } from '../update/run-group.ts';
 import type { GroupUpdater, UpdatedStacks } from '../update/update-group.ts';

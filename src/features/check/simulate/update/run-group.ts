@@ -1,5 +1,6 @@
 import { assertDefined } from '../../../../base/common/index.ts';
 import { describesAccount } from '../../../../deploy/pipeline/unread-facts.ts';
+import { reportUnusable } from '../../../../deploy/project/open-templates.ts';
 import type { Outcome } from '../../../../deploy/requests/index.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
@@ -11,7 +12,6 @@ import {
   deployOnFacts,
   type OpenedInputs,
 } from '../../../stacks/index.ts';
-import { reportUnusable } from '../../open/unchecked.ts';
 import {
   isReusable,
   type ReusingRequest,

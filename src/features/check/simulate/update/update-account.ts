@@ -1,5 +1,6 @@
 // Updates the stacks of an account. The account says what is deployed, and a base says what is new.
 
+import type { StackGroup } from '../../../../deploy/project/stack-groups.ts';
 import {
   type Outcome,
   omitProgress,
@@ -21,7 +22,6 @@ import {
   toLocalScenario,
 } from '../../open/local-inputs.ts';
 import type { GroupBase } from '../../open/open-base.ts';
-import type { StackGroup } from '../../open/stack-groups.ts';
 import { isOldWarning, markAccountUpdate, markSourceWarnings } from '../results/mark-run.ts';
 import { runGroup } from './run-group.ts';
 import {

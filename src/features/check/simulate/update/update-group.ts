@@ -4,6 +4,7 @@ import { annotateFindings } from '../../../../deploy/documents/finding-list.ts';
 import { selectAffectedStacks } from '../../../../deploy/planning/affected-stacks.ts';
 import { keepAttachments } from '../../../../deploy/planning/attachments-only.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
+import type { StackGroup } from '../../../../deploy/project/stack-groups.ts';
 import {
   type CheckRequest,
   type Outcome,
@@ -31,7 +32,6 @@ import {
 } from '../../../stacks/index.ts';
 import { type BaseRevision, listVersionDirectories } from '../../load/base-revision.ts';
 import { type GroupBase, type OpenedBase, openBaseStacks } from '../../open/open-base.ts';
-import type { StackGroup } from '../../open/stack-groups.ts';
 import type { MissingAccess, PartialResult } from '../../open/unchecked.ts';
 import { describeStack, readsFiles } from '../../select/environment-inputs.ts';
 import type { Ancestors } from '../history/ancestors.ts';

@@ -1,16 +1,16 @@
 // Applies `check --parameters-file`.
 
 import { isAbsolute } from 'node:path';
-import { getMember, toObject, UserError } from '../../../base/common/index.ts';
-import { existsSync, join, relative, resolve } from '../../../base/host/index.ts';
-import type { CheckRequest } from '../../../deploy/requests/index.ts';
-import { readParameters } from '../../../deploy/targets/parameters-file.ts';
+import { getMember, toObject, UserError } from '../../base/common/index.ts';
+import { existsSync, join, relative, resolve } from '../../base/host/index.ts';
 import {
   type Project,
   type ProjectStack,
   type ProjectVersion,
   readTemplate,
-} from '../../../input/discovery/index.ts';
+} from '../../input/discovery/index.ts';
+import type { CheckRequest } from '../requests/index.ts';
+import { readParameters } from '../targets/parameters-file.ts';
 
 /**
  * Replaces the discovered values of the named template, or else of each stack that declares one of

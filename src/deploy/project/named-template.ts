@@ -1,6 +1,8 @@
 // Limits a project to the template that the user named, and the stacks that it needs.
 
-import { UserError } from '../../../base/common/index.ts';
+import { posix } from 'node:path';
+import { omitUndefined, UserError } from '../../base/common/index.ts';
+import { existsSync, join } from '../../base/host/index.ts';
 import {
   findSuccessors,
   listsStacks,
@@ -10,7 +12,7 @@ import {
   type ProjectStack,
   type ProjectVersion,
   readProjectConfig,
-} from '../../../input/discovery/index.ts';
+} from '../../input/discovery/index.ts';
 import { listNeeded } from './stack-order.ts';
 
 /** Adds the template to a configuration that lists its stacks, unless some environment has it. */
@@ -52,6 +54,20 @@ export function keepTemplate(project: Project, templates: readonly string[]): Pr
     }),
   );
   return others === 0 ? kept : { ...kept, isPartial: true, choices: [...choices, ...kept.choices] };
+}
+
+/** Keeps only an assembly, with the values of the app that wrote it. A version that lacks it has nothing. */
+export function keepAssembly({ project, files }: ProjectVersion, directory: string): Project {
+  const { parameters, stacks } =
+    project.apps.find((one) => [directory, posix.dirname(directory)].includes(one.directory)) ?? {};
+  const app = { ...omitUndefined({ parameters, stacks }), directory, isAssembly: true } as const;
+  const exists = existsSync(join(files.directory, directory, 'manifest.json'));
+  return {
+    ...keepStacks(project, []),
+    apps: exists ? [app] : [],
+    deployments: [],
+    environment: undefined,
+  };
 }
 
 /** Keeps the stacks of the base that the work tree updates, even if their templates have moved. */

@@ -1,7 +1,5 @@
-import { UserError } from '../../../base/common/index.ts';
-import { relative, requireInside, runSteps, toInputPath } from '../../../base/host/index.ts';
-import type { CheckRequest } from '../../../deploy/requests/index.ts';
-import { isFolder } from '../../../deploy/targets/targets.ts';
+import { UserError } from '../../base/common/index.ts';
+import { relative, requireInside, runSteps, toInputPath } from '../../base/host/index.ts';
 import {
   applyProjectConfig,
   checkEnvironment,
@@ -16,11 +14,19 @@ import {
   type ProjectFiles,
   readProjectConfig,
   selectStages,
-} from '../../../input/discovery/index.ts';
+} from '../../input/discovery/index.ts';
+import type { CheckRequest } from '../requests/index.ts';
+import { isFolder } from '../targets/targets.ts';
 import { addCachedPlaces } from './cached-places.ts';
 import { loadAssemblyProject } from './given-assembly.ts';
 import { applyParametersFile } from './given-parameters.ts';
-import { createUndeployedError, keepTemplate, listTemplate } from './named-template.ts';
+import {
+  createUndeployedError,
+  keepAssembly,
+  keepTemplate,
+  listTemplate,
+} from './named-template.ts';
+import { labelStacks } from './stack-labels.ts';
 
 const LOCAL_KEY = /^(containers|secrets|serverImages|buckets)$/;
 
@@ -57,7 +63,9 @@ export async function loadProject(
   const loaded = ignoresDefault
     ? configureProject(await discoverFiles(all, request), request)
     : await loadSelected(all, request);
-  const { templates = [], environment } = request;
+  const { templates = [], environment, committedAssembly } = request;
+  if (committedAssembly !== undefined)
+    return { ...loaded, project: keepAssembly(loaded, committedAssembly) };
   const findUndeployed = ({ project }: LoadedProject) =>
     templates.find((path) => project.stacks.every((one) => one.template !== path));
   const template = findUndeployed(loaded);
@@ -171,7 +179,10 @@ function configureProject(
     ([key, value]) =>
       LOCAL_KEY.test(key) || key === 'images' || JSON.stringify(value ?? {}) === '{}',
   );
-  return addGivenValues({ project, files, listsImages, isOnlyLocal, isListed: !!listed }, request);
+  return addGivenValues(
+    { project: labelStacks(project, config), files, listsImages, isOnlyLocal, isListed: !!listed },
+    request,
+  );
 }
 
 export async function discoverWithoutConfig(request: CheckRequest): Promise<LoadedProject> {

@@ -1,11 +1,11 @@
 // Reads the lines that findings only point to: those of a CDK app, and those of a change.
 
-import { isDotenvFile } from '../../../../base/common/index.ts';
-import { relative, resolve } from '../../../../base/host/index.ts';
-import type { StackTarget } from '../../../../deploy/targets/targets.ts';
-import type { ProjectFiles } from '../../../../input/discovery/index.ts';
-import type { FindingResult, Position } from '../../../../output/result/index.ts';
-import { listNoEchoTexts, readPublicLine } from './describe-edits.ts';
+import { isDotenvFile } from '../../base/common/index.ts';
+import { relative, resolve } from '../../base/host/index.ts';
+import type { ProjectFiles } from '../../input/discovery/index.ts';
+import type { FindingResult, Position } from '../../output/result/index.ts';
+import type { StackTarget } from '../targets/targets.ts';
+import { listNoEchoTexts, readPublicLine } from './public-lines.ts';
 
 /** Returns the text by `file:line`. A line that may hold a secret is left out. */
 export function quoteSources(

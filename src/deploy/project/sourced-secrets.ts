@@ -1,10 +1,6 @@
 // Selects the values of sourced files that the output of a check must not show.
 
-import {
-  listSourcedValues,
-  type Project,
-  type ProjectFiles,
-} from '../../../input/discovery/index.ts';
+import { listSourcedValues, type Project, type ProjectFiles } from '../../input/discovery/index.ts';
 
 /** Unrelated text has these too: short words and numbers, switches, stages and Regions. */
 const COMMON =

@@ -1,7 +1,7 @@
-import { toEnvironmentKey } from '../../../base/common/index.ts';
-import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
-import type { ProjectApp } from '../../../input/discovery/index.ts';
-import type { Supplied } from './app-inputs/supplied.ts';
+import { toEnvironmentKey } from '../../base/common/index.ts';
+import type { ProjectApp } from '../../input/discovery/index.ts';
+import type { LinkedTarget } from '../planning/parameter-sources.ts';
+import type { Supplied } from './supplied.ts';
 
 /** Stacks that share a throwaway account, in deployment order. */
 export interface StackGroup {

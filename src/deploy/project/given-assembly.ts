@@ -1,10 +1,8 @@
 // `check --assembly` replaces discovery with assemblies that are already synthesized.
 
 import { dirname } from 'node:path';
-import { quoteShellWord, UserError } from '../../../base/common/index.ts';
-import { existsSync, join, relative, requireInside, resolve } from '../../../base/host/index.ts';
-import type { CheckRequest } from '../../../deploy/requests/index.ts';
-import { isFolder } from '../../../deploy/targets/targets.ts';
+import { quoteShellWord, UserError } from '../../base/common/index.ts';
+import { existsSync, join, relative, requireInside, resolve } from '../../base/host/index.ts';
 import {
   applyProjectConfig,
   findRepository,
@@ -13,7 +11,9 @@ import {
   namesEnvironment,
   type ProjectFiles,
   readProjectConfig,
-} from '../../../input/discovery/index.ts';
+} from '../../input/discovery/index.ts';
+import type { CheckRequest } from '../requests/index.ts';
+import { isFolder } from '../targets/targets.ts';
 
 export interface GivenAssembly {
   readonly stage?: string;

@@ -1,4 +1,4 @@
-import type { Project } from '../../../input/discovery/index.ts';
+import type { Project } from '../../input/discovery/index.ts';
 
 /** Puts dependencies first, and forgets those that are not among the stacks. */
 export function sortStacks(stacks: Project['stacks']): Project['stacks'] {

@@ -1,6 +1,6 @@
 // Lists the resources of stacks without deploying them, because no service needs a pipeline's stack.
 
-import { matchesGlob } from '../../../../aws/iam/index.ts';
+import { matchesGlob } from '../../aws/iam/index.ts';
 import {
   getAtPath,
   getMember,
@@ -9,9 +9,7 @@ import {
   type JsonValue,
   toObject,
   UNKNOWN_PART,
-} from '../../../../base/common/index.ts';
-import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
-import { expandTarget } from '../../../../deploy/targets/expand-target.ts';
+} from '../../base/common/index.ts';
 import {
   isFullyExpanded,
   type PartialEvaluator,
@@ -21,8 +19,10 @@ import {
   toUnknownText,
   viewStack,
   walkStack,
-} from '../../../../input/language/index.ts';
-import type { Template } from '../../../../input/template/index.ts';
+} from '../../input/language/index.ts';
+import type { Template } from '../../input/template/index.ts';
+import type { LinkedTarget } from '../planning/parameter-sources.ts';
+import { expandTarget } from '../targets/expand-target.ts';
 
 export interface DeclaredStack {
   readonly target: LinkedTarget;
@@ -173,4 +173,8 @@ export function selectNamed(
   const named = all.filter((one) => text === (findName(one)?.text ?? UNKNOWN_PART));
   const referenced = named.filter(({ id }) => sources.includes(id));
   return referenced.length > 0 || !/[a-z]/i.test(text) ? referenced : named;
+}
+
+export function toAppStack(target: LinkedTarget): DeclaredStack {
+  return { target, unknown: [] };
 }

@@ -1,13 +1,10 @@
 // The cached lookups of a CDK app show to which accounts and Regions it is deployed.
 
 import { posix } from 'node:path';
-import { type Environment, parseObject } from '../../../base/common/index.ts';
-import type { CheckRequest } from '../../../deploy/requests/index.ts';
-import {
-  chooseEnvironment,
-  listCachedEnvironments,
-} from '../../../deploy/targets/cdk/environment.ts';
-import { type Project, type ProjectFiles, readAppSource } from '../../../input/discovery/index.ts';
+import { type Environment, parseObject } from '../../base/common/index.ts';
+import { type Project, type ProjectFiles, readAppSource } from '../../input/discovery/index.ts';
+import type { CheckRequest } from '../requests/index.ts';
+import { chooseEnvironment, listCachedEnvironments } from '../targets/cdk/environment.ts';
 
 /** In a project without other environments, each place with a cached VPC is one. */
 export function addCachedPlaces(

@@ -1,12 +1,12 @@
-import { UserError } from '../../../base/common/index.ts';
+import { UserError } from '../../base/common/index.ts';
+import type { Project } from '../../input/discovery/index.ts';
 import {
   type CheckRequest,
   DEFAULTS,
   type ResolvedDeploy,
   START_WATCH_MS,
-} from '../../../deploy/requests/index.ts';
-import type { Project } from '../../../input/discovery/index.ts';
-import { resolveProjectPath } from '../open/open-project.ts';
+} from '../requests/index.ts';
+import { resolveProjectPath } from './open-templates.ts';
 
 const CAPABILITIES = ['CAPABILITY_IAM', 'CAPABILITY_NAMED_IAM', 'CAPABILITY_AUTO_EXPAND'];
 
@@ -15,6 +15,7 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
   const {
     directory,
     templates,
+    committedAssembly,
     parametersFile,
     config,
     environment,

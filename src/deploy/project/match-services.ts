@@ -6,18 +6,18 @@ import {
   getMember,
   type JsonObject,
   toArray,
-} from '../../../base/common/index.ts';
-import { isSidecarName, keepBest, type TaskDefinitionUse } from '../../../input/discovery/index.ts';
-import { UNKNOWN } from '../../../input/images/index.ts';
-import { toAppStack } from '../inspect/ecs-actions/open-stacks.ts';
+} from '../../base/common/index.ts';
+import { isSidecarName, keepBest, type TaskDefinitionUse } from '../../input/discovery/index.ts';
+import { UNKNOWN } from '../../input/images/index.ts';
 import {
   type DeclaredResource,
   evaluateName,
   findName,
   listDeclaredResources,
   mayEqual,
-} from '../inspect/ecs-actions/resources.ts';
-import type { LoadedProject } from '../load/load-project.ts';
+  toAppStack,
+} from './declared-resources.ts';
+import type { LoadedProject } from './load-project.ts';
 import type { StackGroup } from './stack-groups.ts';
 
 /** An ECS service before its deployment. A name that is not known yet is `UNKNOWN`. */

@@ -1,8 +1,8 @@
 // The values that `check` gives a CDK app in addition to those of the user.
 
-import { mayNameSecret, quoteShellWord } from '../../../../base/common/index.ts';
-import { existsSync, realpathSync, relative, resolve } from '../../../../base/host/index.ts';
-import type { Suggestion } from '../../../../input/discovery/index.ts';
+import { mayNameSecret, quoteShellWord } from '../../base/common/index.ts';
+import { existsSync, realpathSync, relative, resolve } from '../../base/host/index.ts';
+import type { Suggestion } from '../../input/discovery/index.ts';
 
 export interface AppInput {
   readonly kind: 'context' | 'variable';

@@ -1,13 +1,4 @@
-import { join, relative, resolve } from '../../../base/host/index.ts';
-import type { CheckRequest } from '../../../deploy/requests/index.ts';
-import { getTargetSources } from '../../../deploy/targets/expand-target.ts';
-import { addGivenImages } from '../../../deploy/targets/given-images.ts';
-import {
-  addImageProfiles,
-  describeUnusedDockerfiles,
-  toDockerfilePath,
-} from '../../../deploy/targets/image-profiles.ts';
-import type { DockerfileChoices, StackTarget } from '../../../deploy/targets/targets.ts';
+import { join, relative, resolve } from '../../base/host/index.ts';
 import {
   describeDockerfileBuild,
   type FoundImages,
@@ -16,10 +7,19 @@ import {
   type Project,
   type ProjectChoice,
   type ProjectImage,
-} from '../../../input/discovery/index.ts';
-import type { LoadedProject } from '../load/load-project.ts';
+} from '../../input/discovery/index.ts';
+import type { CheckRequest } from '../requests/index.ts';
+import { getTargetSources } from '../targets/expand-target.ts';
+import { addGivenImages } from '../targets/given-images.ts';
+import {
+  addImageProfiles,
+  describeUnusedDockerfiles,
+  toDockerfilePath,
+} from '../targets/image-profiles.ts';
+import type { DockerfileChoices, StackTarget } from '../targets/targets.ts';
 import { applyImages } from './apply-images.ts';
 import { addBuildPrerequisites } from './build-prerequisites.ts';
+import type { LoadedProject } from './load-project.ts';
 import type { StackGroup } from './stack-groups.ts';
 
 /** Returns the configured images, or else searches for the Dockerfiles of the stacks' images. */

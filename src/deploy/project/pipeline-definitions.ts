@@ -8,9 +8,7 @@ import {
   PLACEHOLDER_REGISTRY,
   suggestName,
   UserError,
-} from '../../../base/common/index.ts';
-import type { PipelineDefinition } from '../../../deploy/targets/pipeline-definition.ts';
-import { toDisplayPath } from '../../../deploy/targets/targets.ts';
+} from '../../base/common/index.ts';
 import {
   findEnvironmentName,
   keepBest,
@@ -19,10 +17,12 @@ import {
   type ProjectChoice,
   readTaskDefinition,
   type TaskDefinitionUse,
-} from '../../../input/discovery/index.ts';
-import { UNKNOWN } from '../../../input/images/index.ts';
-import { fillImageGaps, GAP, isImageToken } from '../../../input/language/index.ts';
-import type { LoadedProject } from '../load/load-project.ts';
+} from '../../input/discovery/index.ts';
+import { UNKNOWN } from '../../input/images/index.ts';
+import { fillImageGaps, GAP, isImageToken } from '../../input/language/index.ts';
+import type { PipelineDefinition } from '../targets/pipeline-definition.ts';
+import { toDisplayPath } from '../targets/targets.ts';
+import type { LoadedProject } from './load-project.ts';
 import {
   type DeclaredService,
   listDeclaredServices,
@@ -30,7 +30,7 @@ import {
   type ServiceMatch,
   selectServices,
 } from './match-services.ts';
-import { resolveProjectPath } from './open-project.ts';
+import { resolveProjectPath } from './open-templates.ts';
 import type { StackGroup } from './stack-groups.ts';
 
 interface Candidate extends ServiceMatch {

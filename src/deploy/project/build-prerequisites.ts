@@ -1,17 +1,17 @@
 // Finds the base images that a project builds itself, and the build arguments that it cannot supply.
 
-import { resolve } from '../../../base/host/index.ts';
-import type { ProjectBuild, StackTarget } from '../../../deploy/targets/targets.ts';
-import { findTaggedBuild, readSmallFile } from '../../../input/discovery/index.ts';
+import { resolve } from '../../base/host/index.ts';
+import { findTaggedBuild, readSmallFile } from '../../input/discovery/index.ts';
 import {
   listEmptyArguments,
   listSourceImages,
   loadInstructionParser,
   traceArguments,
   UNKNOWN,
-} from '../../../input/images/index.ts';
-import type { LoadedProject } from '../load/load-project.ts';
+} from '../../input/images/index.ts';
+import type { ProjectBuild, StackTarget } from '../targets/targets.ts';
 import { toProjectBuild } from './apply-images.ts';
+import type { LoadedProject } from './load-project.ts';
 
 type Build = Omit<ProjectBuild, 'name' | 'directory'> & { readonly directory?: string };
 

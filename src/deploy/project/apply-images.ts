@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
-import { type JsonObject, memoizeWeakly, UserError } from '../../../base/common/index.ts';
-import { join, relative } from '../../../base/host/index.ts';
-import { createContextReader, markLocalScripts } from '../../../deploy/targets/image-profiles.ts';
-import { readText } from '../../../deploy/targets/read-text.ts';
-import type { ProjectBuild, StackTarget } from '../../../deploy/targets/targets.ts';
-import type { ProjectImage } from '../../../input/discovery/index.ts';
-import { type ImageProfile, loadDockerfileParser, UNKNOWN } from '../../../input/images/index.ts';
+import { type JsonObject, memoizeWeakly, UserError } from '../../base/common/index.ts';
+import { join, relative } from '../../base/host/index.ts';
+import type { ProjectImage } from '../../input/discovery/index.ts';
+import { type ImageProfile, loadDockerfileParser, UNKNOWN } from '../../input/images/index.ts';
+import { createContextReader, markLocalScripts } from '../targets/image-profiles.ts';
+import { readText } from '../targets/read-text.ts';
+import type { ProjectBuild, StackTarget } from '../targets/targets.ts';
 
 const HINT = 'Correct the entry in overcast-cfn.yml, or use --dockerfile <image>=<path>.';
 
