@@ -80,6 +80,11 @@ export function measureHistory(runs = 5): void {
   if (hasLinter()) cases[linted] = () => lint(cwd, 'web*.yml', 'shared.yml');
   const compare = measureInTurns('A project with a history', runs, cases);
   if (linted in cases) compare(checked, linted);
+  const [program = '', ...args] = toCli('check --base HEAD --only-new');
+  const env = { ...process.env, NODE_DEBUG: 'overcast-cfn' };
+  const { stderr } = spawnSync(program, args, { cwd, env, encoding: 'utf8' });
+  for (const [, counts] of stderr.matchAll(/^OVERCAST-CFN \d+: (.*)$/gm))
+    console.log(`  work: ${counts}`);
 }
 
 function prepareDeploy(tasks: number): () => Sample {

@@ -1,4 +1,10 @@
-import { isObject, type JsonObject, type LogicalId, memoize } from '../../base/common/index.ts';
+import {
+  isObject,
+  type JsonObject,
+  type LogicalId,
+  memoize,
+  reportWork,
+} from '../../base/common/index.ts';
 import {
   getPolicy,
   type RawFinding,
@@ -29,6 +35,7 @@ import { LINT_RULES } from './registry.ts';
 import type { LintInput, LintModel, LintPass, LintProblem, LintRule } from './rule.ts';
 
 export function runLintPass(pass: LintPass, input: LintInput): readonly RawFinding[] {
+  reportWork('lint pass');
   const rules = LINT_RULES.filter(({ appliesOn }) => appliesOn.includes(pass));
   const shared = { ...input, pass };
   const getLister = memoize(createResourceLister);

@@ -8,6 +8,7 @@ import {
   append,
   createRecord,
   type InstanceCapacity,
+  omitEarlierSoundTasks,
   type PreconditionFailure,
   type ServiceView,
 } from '../../base/events/index.ts';
@@ -260,7 +261,7 @@ export function createEcs(context: EcsContext): Ecs {
         type: 'ecs-service-ended',
         atMs: nowMs,
         service: arn,
-        view,
+        view: omitEarlierSoundTasks(view, record),
         obstacles,
         instances,
         ...(occupants.length > 0 && { occupants }),

@@ -69,3 +69,9 @@ export function omitEarlierTasks(view: ServiceView, record: EventRecord): Servic
   );
   return { ...view, tasks };
 }
+
+/** Keeps a record from repeating every task that earlier operations have replaced. */
+export function omitEarlierSoundTasks(view: ServiceView, record: EventRecord): ServiceView {
+  const own = new Set(omitEarlierTasks(view, record).tasks);
+  return { ...view, tasks: view.tasks.filter((task) => own.has(task) || isFailedTask(task)) };
+}

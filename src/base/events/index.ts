@@ -44,6 +44,7 @@ export {
   hasFailedChecks,
   isFailedTask,
   listFailedContainers,
+  omitEarlierSoundTasks,
   omitEarlierTasks,
 } from './failed-containers.ts';
 export {

@@ -1,5 +1,11 @@
 import { channel } from 'node:diagnostics_channel';
-import { assertDefined, assertNever, type LogicalId, STACK_TYPE } from '../../base/common/index.ts';
+import {
+  assertDefined,
+  assertNever,
+  type LogicalId,
+  reportWork,
+  STACK_TYPE,
+} from '../../base/common/index.ts';
 import {
   type CreateRequest,
   createStack,
@@ -56,6 +62,7 @@ export function startOperation(
   engine: EngineContext,
   request: OperationRequest,
 ): StartedOperation {
+  reportWork('run');
   operations.publish((request.type === 'deploy' ? request.plan : request.stack).stackName);
   switch (request.type) {
     case 'deploy':

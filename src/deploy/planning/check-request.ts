@@ -6,6 +6,7 @@ import {
   formatArn,
   getOwnMember,
   indexOrigins,
+  memoizeWeakly,
   type Origin,
   type StackId,
   toEnvironmentKey,
@@ -297,10 +298,14 @@ export function lintPlannedStack({
   compiled,
   target: { stackName },
 }: Pick<CheckedStack, 'compiled' | 'target'>): readonly Finding[] {
-  const { resources, invented } = compiled.model;
-  const checked = checkResources(Object.values(resources), getRegistry(), invented);
-  return assignToTarget(lintTemplate(compiled, checked), { ...compiled, stackName });
+  return assignToTarget(lintCompiled(compiled), { ...compiled, stackName });
 }
+
+/** A plan is linted for its placeholders, its prediction and its hidden findings. */
+const lintCompiled = memoizeWeakly((compiled: CheckedStack['compiled']) => {
+  const { resources, invented } = compiled.model;
+  return lintTemplate(compiled, checkResources(Object.values(resources), getRegistry(), invented));
+});
 
 /** Keeps the text as written, unless it contains secrets or is wrapped in `get-template` output. */
 export function toStorableText({ text, body, wrapper }: Template): string {

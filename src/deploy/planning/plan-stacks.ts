@@ -3,6 +3,7 @@ import {
   deriveSeed,
   memoize,
   omitUndefined,
+  reportWork,
   UserError,
 } from '../../base/common/index.ts';
 import { type Finding, isSuppressed } from '../../base/findings/index.ts';
@@ -145,6 +146,7 @@ export function planTarget(
   target: StackTarget,
   pending?: PendingOutputs,
 ): StackPlan {
+  reportWork('plan');
   const planned = planRootStack(...toPlanArguments(context, target), pending);
   rememberNoEcho(context, planned.compiled.hidden);
   return planned;

@@ -1,4 +1,5 @@
 import { switchToAwsTiming, type Timing } from '../../aws/ecs/index.ts';
+import { reportWork } from '../../base/common/index.ts';
 import {
   type Finding,
   getPolicy,
@@ -66,6 +67,7 @@ export async function deployInFork(
   timing: Timing,
   planned: readonly StackPlan[],
 ): Promise<{ readonly tx: Transaction; readonly done: readonly StackOutcome[] }> {
+  reportWork('prediction');
   const tx = forkWithTiming(before, timing);
   const quiet: ResolvedDeploy = {
     ...(timing === 'aws' ? omitLocalLimits(context.request) : omitProgress(context.request)),

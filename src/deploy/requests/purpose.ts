@@ -101,9 +101,11 @@ export function toBasePurpose<Request extends PurposeOption>(
   kind: 'deployed-base' | 'examined-base',
 ): Request {
   const purpose = getPurpose(request);
+  const update = 'update' in purpose ? purpose.update : purpose;
   return {
     ...request,
-    purpose: { kind, update: 'update' in purpose ? purpose.update : purpose },
+    // A trial takes the base that the check has simulated.
+    purpose: { kind, update: update.kind === 'trial' ? { kind: 'control' } : update },
     ...(kind === 'deployed-base' && { predict: false }),
   };
 }

@@ -13,6 +13,7 @@ import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
 import { withTemporaryDirectory } from '../stacks/index.ts';
 import { concludeCheck } from './conclude/conclude-check.ts';
+import { countWork } from './count-work.ts';
 import { findCauses, keepAccepted, nameStacks, showFiles, verifyFixes } from './explain/steps.ts';
 import { annotateAccounts } from './inspect/annotate.ts';
 import { weighHarm } from './inspect/annotations/harm-evidence.ts';
@@ -82,7 +83,7 @@ const STAGES = {
 
 /** Checks a project. The store of the workspace is never opened. */
 export function runCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {
-  return runWithReuse(() => loadAndCheck(workspace, input));
+  return countWork(() => runWithReuse(() => loadAndCheck(workspace, input)));
 }
 
 async function loadAndCheck(workspace: Workspace, input: CheckRequest): Promise<Outcome> {

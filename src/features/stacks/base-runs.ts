@@ -26,7 +26,7 @@ import { listRefutedFaults } from '../../deploy/seeding/running-tasks.ts';
 import { omitGivenImages } from '../../deploy/targets/base-images.ts';
 import { isSameStack, omitBaseParameters } from '../../deploy/targets/base-targets.ts';
 import type { LocalProject } from '../../deploy/targets/open-app.ts';
-import type { Targets } from '../../deploy/targets/targets.ts';
+import type { StackTarget, Targets } from '../../deploy/targets/targets.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import type { AgreementCheck } from '../../input/discovery/index.ts';
@@ -34,6 +34,7 @@ import type { Scenario } from '../../input/scenario/index.ts';
 import type { FindingResult } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { createEcsContext, listTaskFaults } from '../../runtime/world/index.ts';
+import { readsFiles } from '../check/select/environment-inputs.ts';
 import { type BaseAccount, deployBase, type omitInvalid } from './deploy-base.ts';
 import { deployEachStack } from './deploy-each-stack.ts';
 import { identifySimulation } from './reuse-key.ts';
@@ -130,13 +131,15 @@ async function deployVersion(
   workspace: Workspace,
   request: ResolvedDeploy,
   given: OpenedInputs['stacks'],
-  { base: { scenario }, head, cacheOwner, deploy, inputs = [] }: Comparison,
+  { base: { scenario }, head, cacheOwner, deploy, isReplay, inputs = [] }: Comparison,
 ): Promise<{ readonly workspace: Workspace; readonly outcome: Outcome }> {
   const stacks = given.map((one) => applyBaseInputs(one, inputs));
   const run = (search?: PlaceholderMemory): Promise<Outcome> =>
     deploy(workspace, request, { stacks, scenario, notes: [], search });
   // A trial edits the files that a new version reads.
-  if (!cacheOwner || usesContainers(request) || given.some((stack) => head.stacks.includes(stack)))
+  const isEditable = (stack: StackTarget) =>
+    head.stacks.includes(stack) && (!isReplay || readsFiles(stack.template.text));
+  if (!cacheOwner || usesContainers(request) || given.some(isEditable))
     return { workspace, outcome: await run() };
   // The request names the stacks of the new version.
   const options = { ...request, stacks: [], stackName: '' };

@@ -1,4 +1,5 @@
 import type { Note } from '../../base/common/index.ts';
+import { reportWork } from '../../base/common/index.ts';
 import { validateBuildDirectories } from '../../deploy/containers/container-plan.ts';
 import { createStateBeforeSynthesis } from '../../deploy/containers/state-in-assets.ts';
 import { concludeChecklist } from '../../deploy/documents/checklist.ts';
@@ -15,7 +16,7 @@ import {
   type ResolvedDeploy,
   type WorkspaceRequest,
 } from '../../deploy/requests/index.ts';
-import { runsStage } from '../../deploy/requests/purpose.ts';
+import { getPurpose, runsStage } from '../../deploy/requests/purpose.ts';
 import { findUnknownScenarioNames } from '../../deploy/seeding/unknown-names.ts';
 import { type AppOptions, openApp } from '../../deploy/targets/open-app.ts';
 import { collectSensitiveValues } from '../../deploy/targets/secret-values.ts';
@@ -92,6 +93,7 @@ export async function deployOnce(
   input: ResolvedDeploy,
   opened?: OpenedInputs,
 ): Promise<Outcome> {
+  reportWork('deployment', getPurpose(input).kind);
   const notes = bufferNotes(input, opened?.runtimeReason);
   const request: ResolvedDeploy = { ...input, note: notes.note };
   try {

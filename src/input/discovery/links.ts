@@ -2,7 +2,7 @@
 
 import { assertDefined, type Origin } from '../../base/common/index.ts';
 import { mapInSteps, type Steps } from '../../base/host/index.ts';
-import { findPossibleDeployer } from './index.ts';
+import { findPossibleDeployer } from './deploy/template-mentions.ts';
 import { compareCommands, findDependencies, isRoot } from './links/dependencies.ts';
 import { assignGroups, listInOrder } from './links/groups.ts';
 import { mayShareEnvironment } from './links/names.ts';

@@ -503,8 +503,19 @@ export function isWorld(value: object): value is World {
   return Object.keys(createWorld()).every((member) => Object.hasOwn(value, member));
 }
 
+/** The copies share the models of their stacks, which are replaced but never changed. */
 export function forkWorld(world: World): World {
-  return structuredClone(world);
+  const models = new Set<unknown>(Object.values(world.engine.stacks).map(({ model }) => model));
+  const copy = (value: unknown): unknown => {
+    if (typeof value !== 'object' || value === null || models.has(value)) return value;
+    if (Array.isArray(value)) return value.map(copy);
+    if (value instanceof Map || value instanceof Set) return structuredClone(value);
+    const next: Record<string, unknown> = { ...value };
+    for (const key of Object.keys(next))
+      if (typeof next[key] === 'object') next[key] = copy(next[key]);
+    return next;
+  };
+  return copy(world) as World;
 }
 
 /** Returns the path, such as `a.b.0`, of the first value that would not survive JSON. */

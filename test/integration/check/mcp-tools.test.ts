@@ -122,7 +122,7 @@ describe('the MCP tools', () => {
   test('point out a new warning that does not fail the check', async (t) => {
     const call = await connect(t, createRepository(t, { 'web.yml': WEB }, { 'web.yml': REKEYED }));
     assert.match(
-      (await call({ base: 'HEAD', onlyNew: true })).text,
+      (await call({ base: 'HEAD', onlyNew: true, failOn: 'error' })).text,
       /passes, but review 1 new warning\n/,
     );
   });

@@ -273,8 +273,9 @@ test('what the files of an image show blocks, unless its Dockerfile is a guess o
   assertDecision(t, base, write({ exposed: 8080, port: 8080 }), /The check passes/);
   const idle = { DesiredCount: 0 };
   assertDecision(t, write(idle), write({ ...idle, tool: 'curl' }), /the service has no tasks/);
-  const rival = { 'worker/Dockerfile': base.Dockerfile };
-  assertDecision(t, { ...base, ...rival }, write({ tool: 'curl' }), /it rests on a guess/);
+  // With an image of its own in another stack, the only Dockerfile can be for either.
+  const rival = { 'jobs.json': base['web.json'].replaceAll('web', 'jobs') };
+  assertDecision(t, { ...base, ...rival }, write({ tool: 'curl' }), /The check passes/);
 });
 
 test('a skipped stack reports the errors that need no deployment', (t) => {

@@ -175,8 +175,8 @@ describe('a literal password is masked by every command', () => {
       ['check', '--base', 'HEAD', ...report],
       ['validate', 'web.json', ...report],
       ['deploy', 'web.json', '--base', join(others, 'old'), ...report],
-      ['deploy', 'web.json', '--no-execute', ...report],
-      ['deploy', 'web.json', ...report],
+      ['deploy', 'web.json', ...stack, '--no-execute', ...report],
+      ['deploy', 'web.json', ...stack, ...report],
       ...['explain', 'describe', 'events', 'resources', 'services', 'tasks'].map((one) => [
         one,
         'web',

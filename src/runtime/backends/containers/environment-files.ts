@@ -3,7 +3,7 @@
 
 import { indexEndpoints } from '../../../aws/ecs/index.ts';
 import type { ContainerDefinition, WorkloadSpec } from '../../../aws/task-runtime/index.ts';
-import { type EnvironmentKey, filterObjects } from '../../../base/common/index.ts';
+import { type EnvironmentKey, filterObjects, memoizeWeakly } from '../../../base/common/index.ts';
 import {
   existsSync,
   join,
@@ -71,11 +71,21 @@ function readEnvironmentFile(
 ): ReadonlyMap<string, string> | undefined {
   const [, bucket, key = ''] = /:::([^/]+)\/(.+)/.exec(arn) ?? [];
   const content = readDeployedObject(worlds, bucket, key) ?? readAsset(worlds, key);
-  // The decoder drops a byte order mark. ECS requires UTF-8, so another encoding stays unread.
-  return content && !content.includes(0)
-    ? parseEnvironmentFile(new TextDecoder().decode(content))
-    : undefined;
+  // ECS requires UTF-8, so another encoding stays unread.
+  if (content === undefined || content.includes(0)) return undefined;
+  const [world] = worlds;
+  const known = world && getParsedFiles(world).get(arn);
+  if (known?.content.equals(content)) return known.values;
+  // The decoder drops a byte order mark.
+  const values = parseEnvironmentFile(new TextDecoder().decode(content));
+  if (world) getParsedFiles(world).set(arn, { content, values });
+  return values;
 }
+
+/** Each variable of a file is resolved on its own. */
+const getParsedFiles = memoizeWeakly(
+  (_: World) => new Map<string, { content: Buffer; values: ReadonlyMap<string, string> }>(),
+);
 
 function readDeployedObject(
   worlds: readonly World[],

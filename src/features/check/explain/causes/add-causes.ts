@@ -99,7 +99,13 @@ export async function addCauses(
     (path) => others.has(path) && !inputs.includes(path),
   );
   const sourceEdits = await listUndoEdits(base, head, sources.slice(0, MAX_CHANGED_SOURCES));
-  const trials = createTrials(result, head.directory, check, checks[0]?.project.environment);
+  const trials = createTrials(
+    result,
+    head.directory,
+    check,
+    checks[0]?.project.environment,
+    request.foldsRepeats,
+  );
   // What only a program or a registry shows is absent from every trial.
   const isRepeatable =
     !(request.runtime === 'docker' || request.runFunctions || request.checkImages) &&
@@ -139,7 +145,12 @@ export async function addCauses(
   for (const cause of causes)
     explained.set(cause.finding, await explainFinding(cause, causes, search));
   const annotated = annotateFindings(result, (one) => explained.get(one) ?? one);
-  return { result: annotated, interrupted: trials.interrupted };
+  const open = shown.filter((one) => trials.isExhausted && !explained.get(one)?.causedBy);
+  const limits = [...new Set(open.map(({ code }) => code))].map(
+    (code) => `The search for the edit that causes ${code} stopped at its limit of trials`,
+  );
+  const assumptions = [...result.assumptions, ...limits];
+  return { result: { ...annotated, assumptions }, interrupted: trials.interrupted };
 }
 
 /** Undoing whatever starts new tasks would hide such an outage, and leave its cause. */

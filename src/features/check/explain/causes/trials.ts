@@ -21,6 +21,7 @@ const MAX_TRIALS = 10;
 const MIN_TRIALS = 2;
 /** A trial can deploy all stacks, so a large project gets fewer. */
 const MAX_STACK_TRIALS = 80;
+const MAX_COSTLY_STACKS = 4;
 
 export interface Trial {
   /** Undefined if the edits make the project unusable. */
@@ -41,22 +42,29 @@ export interface Trials {
    */
   run(edits: readonly FileEdit[], focus?: FindingResult): Promise<Trial | undefined>;
   readonly interrupted: boolean;
+  /** Whether a trial was wanted after the last one. */
+  readonly isExhausted: boolean;
 }
 
 /** Simulates the project's templates again, and runs no program. */
 export type Recheck = (index: number, environment: string | undefined) => Promise<ResultDocument>;
 
-/** @param first - The environment that every trial includes */
+/**
+ * @param first - The environment that every trial includes
+ * @param isBrief - Set if only the default text shows the result, so that nothing applies its fixes
+ */
 export function createTrials(
   original: ResultDocument,
   directory: string,
   check: Recheck,
   first = UNNAMED,
+  isBrief = false,
 ): Trials {
   // With an invalid base, a trial can also deploy several ancestors.
   const isCostly = original.diagnosis.some(({ code }) => code === 'BASE-FAILED');
   const affordable = isCostly ? 0 : Math.floor(MAX_STACK_TRIALS / original.stacks.length);
-  const limit = Math.max(MIN_TRIALS, Math.min(MAX_TRIALS, affordable));
+  const least = isBrief && isCostly && original.stacks.length > MAX_COSTLY_STACKS ? 0 : MIN_TRIALS;
+  const limit = Math.max(least, Math.min(MAX_TRIALS, affordable));
   const done = new Map<string, Trial>();
   const tried = new Set<string>();
   // A failed trial of all environments counts once for each of them.
@@ -71,6 +79,7 @@ export function createTrials(
   };
   const trials = {
     interrupted: false,
+    isExhausted: false,
     async run(edits: readonly FileEdit[], focus?: FindingResult): Promise<Trial | undefined> {
       const whole = JSON.stringify(
         edits.map((one) => [one.path, one.offset, one.after, one.status]).sort(),
@@ -80,6 +89,7 @@ export function createTrials(
       const isSpent =
         (tried.size >= limit && !tried.has(whole)) ||
         [...tried].filter(hasFailed).length * cost >= MAX_TRIALS;
+      if (isSpent && !done.has(key)) trials.isExhausted = true;
       if (done.has(key) || isSpent || trials.interrupted) return done.get(key);
       tried.add(whole);
       await receiveAbort();

@@ -297,13 +297,12 @@ export function selectStacks(
   return { ...options, stacks: names, stackName: names[0] ?? '' };
 }
 
-/** Returns the request for an earlier version whose findings are only compared. That of a trial still suppresses nothing. */
+/** Returns the request for an earlier version whose findings are only compared. */
 export function toControlRequest(
   options: ResolvedDeploy,
   calls?: ReturnType<typeof getObservedCalls>,
 ): ResolvedDeploy {
-  const purpose: Purpose =
-    options.purpose?.kind === 'trial' ? options.purpose : { kind: 'control', calls };
+  const purpose: Purpose = { kind: 'control', calls };
   return { ...omitProgress(options, 'interruptible'), checkImages: false, purpose };
 }
 
