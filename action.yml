@@ -6,13 +6,13 @@ inputs:
   target:
     description: Template or cloud assembly to run deploy on, instead of check
   base:
-    description: Git revision to deploy first, so that the change is checked as an update. With a target, a template or assembly
+    description: Git revision to deploy first, so that the change is checked as an update. With a target, it can also be a template or assembly
   assemblies:
     description: Synthesized CDK assemblies to check, one stage=directory per line, or one directory. Only without a target
   base-assemblies:
     description: Assemblies to deploy first, in the same format, so that the change is checked as an update
   environment:
-    description: Environment of overcast-cfn.yml or of the parameter files. Only without a target
+    description: Environment of overcast-cfn.yml or of the parameter files
   all-environments:
     description: With "true", check every environment. Only without a target
     default: "false"
@@ -23,6 +23,8 @@ inputs:
     description: Stacks to select from the assembly, one per line (default is all). Only with a target
   test:
     description: Shell command to run as a smoke test once the services answer. Only with a target
+  before-update:
+    description: Shell command to run once the base answers, such as one that creates data. Only with a target and a base
   fail-on:
     description: With "warning", also fail if a stable result has warnings. With "error", pass a change that takes a service down
   strict:
@@ -51,7 +53,7 @@ inputs:
   save-scenario:
     description: File that receives what from-aws read, for the scenario input of a job without credentials
   runtime:
-    description: Runtime for ECS tasks, "simulation" or "docker". The default is "docker" with images or a test, and otherwise "simulation"
+    description: Runtime for ECS tasks, "simulation" or "docker". The default is "docker" with images or a command, and otherwise "simulation"
   options:
     description: Other options of the check command, or of deploy with a target, one per line, without shell quoting
   working-directory:
@@ -117,6 +119,7 @@ runs:
         INPUT_ALLOW_APP_CREDENTIALS: ${{ inputs.allow-app-credentials }}
         INPUT_STACKS: ${{ inputs.stacks }}
         INPUT_TEST: ${{ inputs.test }}
+        INPUT_BEFORE_UPDATE: ${{ inputs.before-update }}
         INPUT_STRICT: ${{ inputs.strict }}
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
         INPUT_ONLY_NEW: ${{ inputs.only-new }}

@@ -1,7 +1,7 @@
 """Runs moto's server, and records the operations and resources of the requests that it receives.
 
-The first argument is the emulator's host name. Only a web page can be refused. Nothing else
-of a request is kept. A batch, transaction or copy is recorded as the single operations that IAM
+The first argument is the emulator's host name. Only a web page and a trial task can be refused.
+Nothing else of a request is kept. A batch, transaction or copy is recorded as the single operations that IAM
 authorizes. It also answers on ports 80 and 443, for SDKs that use the host names of AWS.
 """
 
@@ -33,6 +33,7 @@ from handling import continue_once, keep_uploads, name_missing_operations
 
 HOSTNAME = sys.argv[1]
 CALLS_PATH = "/moto-api/overcast-cfn/calls"
+REFUSALS_PATH = "/moto-api/overcast-cfn/refusals"
 TLS_PATH = "/moto-api/overcast-cfn/tls"
 CERTIFICATE_FILE = "/overcast-cfn/observer/server.pem"
 BUCKET_HOST = re.compile(rf"(.+)\.(?:{re.escape(HOSTNAME)}|s3([.-][\w-]+)?\.amazonaws\.com(\.cn)?)")
@@ -64,6 +65,8 @@ SUBRESOURCE_HEADERS = {"HTTP_X_AMZ_ACL": "acl", "HTTP_X_AMZ_TAGGING": "tagging"}
 
 lock = threading.Lock()
 callers = {}
+# The requests that AWS would deny, and the callers that ran before the trial task.
+refusals = {"requests": [], "exempt": set()}
 
 
 def read_body(environ):
@@ -142,9 +145,10 @@ def parse_s3_request(environ):
 
 
 def observe(environ):
+    """Records a request. Returns its service if it is refused."""
     match = CREDENTIAL.search(environ.get("HTTP_AUTHORIZATION", ""))
     if match is None or OTHER_KEY.fullmatch(match[1]):
-        return
+        return None
     key, region, service = match.groups()
     task = TASK_KEY.fullmatch(key)
     caller = ("task", task[1]) if task else ("address", environ.get("REMOTE_ADDR", ""))
@@ -155,6 +159,27 @@ def observe(environ):
             del callers[next(iter(callers))]
         for request in requests:
             record(groups, {"service": service, "region": region, **request})
+    names = [identify({"service": service, **request}) for request in requests]
+    is_refused = task and caller not in refusals["exempt"]
+    return service if is_refused and any(name in refusals["requests"] for name in names) else None
+
+
+def identify(request):
+    return [request.get(member, "") for member in ["service", "operation", "name", "part"]]
+
+
+def refuse(service, environ, start_response):
+    """Answers with the error that the protocol of the request has for a denied call."""
+    message = "The role of the task is not authorized to perform this operation"
+    if "HTTP_X_AMZ_TARGET" in environ:
+        status = "403 Forbidden" if service == "sqs" else "400 Bad Request"
+        body = json.dumps({"__type": "AccessDeniedException", "message": message})
+        start_response(status, [("Content-Type", "application/x-amz-json-1.1")])
+        return [body.encode()]
+    code = "AuthorizationError" if service == "sns" else "AccessDenied"
+    body = f"<Error><Code>{code}</Code><Message>{message}</Message></Error>"
+    start_response("403 Forbidden", [("Content-Type", "application/xml")])
+    return [(body if service == "s3" else f"<ErrorResponse>{body}</ErrorResponse>").encode()]
 
 
 def record(groups, call):
@@ -203,8 +228,15 @@ def handle(application, environ, start_response):
             return []
         start_response("200 OK", [("Content-Type", "application/json")])
         return [json.dumps({"calls": list_calls()}).encode()]
+    if environ.get("PATH_INFO") == REFUSALS_PATH and environ["REQUEST_METHOD"] == "PUT":
+        requests = [identify(request) for request in json.loads(read_body(environ))]
+        with lock:
+            refusals.update(requests=requests, exempt=set(callers))
+        start_response("204 No Content", [])
+        return []
     try:
-        observe(environ)
+        if service := observe(environ):
+            return refuse(service, environ, start_response)
     except Exception as error:  # moto answers a malformed request. The message could quote it.
         print(f"A request was not recorded: {type(error).__name__}", file=sys.stderr)
         traceback.print_tb(error.__traceback__)

@@ -41,9 +41,10 @@ function findInputConflict() {
       return 'The assemblies and base-assemblies inputs cannot be used with a target.';
     if (env.INPUT_ALL_ENVIRONMENTS === 'true')
       return 'The all-environments input cannot be used with a target.';
-    return env.INPUT_ENVIRONMENT && 'The environment input cannot be used with a target.';
+    return undefined;
   }
   if (env.INPUT_TEST) return 'The test input needs a target.';
+  if (env.INPUT_BEFORE_UPDATE) return 'The before-update input needs a target and a base.';
   return (
     env.INPUT_STACKS.trim() &&
     'The stacks input needs a target. Without one, list the stacks in overcast-cfn.yml.'
@@ -67,16 +68,20 @@ function buildDeployArguments() {
   return [
     'deploy',
     env.INPUT_BASE ? `--base=${toPath(env.INPUT_BASE)}` : '--ephemeral',
-    // As in a run step, any line that fails ends the script.
-    ...toOptions('test', [
-      /\n\s*\S/.test(env.INPUT_TEST ?? '') ? `set -e\n${env.INPUT_TEST}` : env.INPUT_TEST,
-    ]),
+    ...toOptions('before-update', [toScript(env.INPUT_BEFORE_UPDATE)]),
+    ...toOptions('test', [toScript(env.INPUT_TEST)]),
+    ...toOptions('environment', [env.INPUT_ENVIRONMENT]),
     ...toOptions('capabilities', splitWords(env.INPUT_CAPABILITIES)),
     ...buildSharedOptions(),
     '--',
     toPath(env.INPUT_TARGET),
     ...splitLines(env.INPUT_STACKS).map((line) => line.trim()),
   ];
+}
+
+/** As in a run step, any line that fails ends the script. */
+function toScript(input) {
+  return /\n\s*\S/.test(input ?? '') ? `set -e\n${input}` : input;
 }
 
 function buildSharedOptions() {
@@ -88,7 +93,8 @@ function buildSharedOptions() {
     ...(env.INPUT_STRICT === 'true' ? ['--strict'] : []),
     ...(env.INPUT_ONLY_NEW === 'true' ? ['--only-new'] : []),
     ...toOptions('runtime', [
-      env.INPUT_RUNTIME || (images.length > 0 || env.INPUT_TEST ? 'docker' : 'simulation'),
+      env.INPUT_RUNTIME ||
+        (images.length > 0 || env.INPUT_TEST || env.INPUT_BEFORE_UPDATE ? 'docker' : 'simulation'),
     ]),
     ...toOptions('image', images),
     ...toOptions('scenario', [env.INPUT_SCENARIO]),

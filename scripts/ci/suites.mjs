@@ -103,6 +103,7 @@ export const SUITES = {
       'test/simulation/recovery',
       'test/simulation/ahead-of-aws',
       'test/simulation/earned-state',
+      'test/simulation/linear-state',
       'test/simulation/provisional-stacks',
       'test/simulation/affected-stacks',
       'test/integration/ecs/troubleshooting',

@@ -101,6 +101,7 @@ export interface DeployFlags
   readonly assumeExisting?: boolean;
   readonly scale?: { readonly [name: string]: number };
   readonly test?: string;
+  readonly beforeUpdate?: string;
   readonly testTimeout?: number; // milliseconds
   readonly outputsFile?: string;
   readonly runFunctions?: true;

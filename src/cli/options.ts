@@ -184,7 +184,8 @@ export function addDeployOptions(command: Command): Command {
       createIntegerParser('--seed', 0),
     )
     .option('--ephemeral', 'Use a throwaway account: save no state and leave no containers')
-    .option('--base <target>', 'Deploy this version first and report on the update (ephemeral)')
+    .option('--base <version>', 'Deploy this Git revision or file first, then update (ephemeral)')
+    .option('--before-update <command>', 'Use the base before the update, such as to add data')
     .option(
       '--base-parameters <Name=Value...>',
       'Parameter values for the base only',
@@ -210,7 +211,7 @@ export function addDeployOptions(command: Command): Command {
     .option('--test <command>', 'Run a smoke test once the services answer')
     .option(
       '--test-timeout <duration>',
-      'How long the test may take (default: 10m)',
+      'How long each of the commands may take (default: 10m)',
       createDurationParser('--test-timeout'),
     )
     .option('--follow', 'Keep scheduling tasks and streaming logs until Ctrl-C');

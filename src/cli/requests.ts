@@ -108,6 +108,7 @@ export function toDeployRequest(
       assumeExisting: flags.assumeExisting,
       scale: flags.scale,
       test: flags.test,
+      beforeUpdate: flags.beforeUpdate,
       testTimeoutMs: flags.testTimeout,
       outputsFile: flags.outputsFile,
     }),

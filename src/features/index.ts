@@ -64,11 +64,21 @@ export { validate } from './stacks/validate.ts';
  */
 export async function deploy(request: DeployRequest): Promise<Outcome> {
   return runWithOptionNotes('deploy', request, (given) =>
-    runMasked(given, async (masked) =>
-      runWithSources(await resolveRequest(masked), (resolved) =>
-        runDeploy(openWorkspace(masked), resolved),
-      ),
-    ),
+    runMasked(given, async (masked) => {
+      const { base, beforeUpdate, runtime = 'auto' } = masked;
+      const own: DeployRequest =
+        beforeUpdate !== undefined && runtime === 'auto'
+          ? { ...masked, runtime: 'docker' }
+          : masked;
+      const head = await resolveRequest(own);
+      const run = (options: object): Promise<Outcome> =>
+        runWithSources({ ...head, ...options }, (resolved) =>
+          runDeploy(openWorkspace(masked), resolved),
+        );
+      if (base === undefined) return run({});
+      const { withBaseCheckout } = await import('./project/base-checkout.ts');
+      return withBaseCheckout({ ...own, base, target: head.target }, run);
+    }),
   );
 }
 

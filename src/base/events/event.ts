@@ -212,6 +212,8 @@ export interface PreconditionFailure {
   readonly networkPath?: readonly NetworkHop[];
   /** The secret has no value, or its value is `{}`. */
   readonly isEmptySecret?: true;
+  /** The key that the secret lacks. */
+  readonly missingKey?: string;
   /** The stack creates the secret empty, so the failure ends once a value is stored. */
   readonly isCreationOnly?: true;
   /** Equal for the failures that one missing resource or value causes. */

@@ -160,6 +160,8 @@ export interface FindingFacts {
   readonly isRuleRepaired?: true;
   readonly missingProgram?: string;
   readonly isEmptySecret?: boolean;
+  /** The key that a secret lacks. */
+  readonly missingKey?: string;
   /** Set if the fault can only stop a first creation. */
   readonly creationFault?: CreationFault;
   /** Findings of one stack and code with the same `key` are merged. `effect` describes this one. */

@@ -34,6 +34,7 @@ export { hasReadObserver, observeReads, reportRead } from './observe-reads.ts';
 export { type HostOptions, runWithHost, runWithOverlays } from './options.ts';
 export {
   getWorkingDirectory,
+  isWithin,
   join,
   leadsOutside,
   listSpellings,

@@ -11,7 +11,11 @@ import { findPreStartDefinition } from '../../runtime/loop/pre-start-tasks.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { createEcsContext, isUndeleted } from '../../runtime/world/index.ts';
 import { listStatedRuns } from '../handlers/stated-runs.ts';
-import { diagnoseNonessentialExits, diagnoseStatedTasks } from '../outcomes/failed-jobs.ts';
+import {
+  diagnoseNonessentialExits,
+  diagnoseStatedTasks,
+  noteEmptyMigration,
+} from '../outcomes/failed-jobs.ts';
 import { toStackFinding } from '../outcomes/findings.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import { getLiveStack, isDeployed } from '../outcomes/stack-outcome.ts';
@@ -57,7 +61,12 @@ export function addJobFindings(
       : diagnoseStatedTasks(world, stack);
   });
   const services = isRunning ? listStackServices(world, root) : [];
-  return [...findings, ...services.flatMap((one) => diagnoseNonessentialExits(world, one)), ...own];
+  const isEmpty = request.ephemeral && request.beforeUpdate === undefined;
+  const jobs = services.flatMap((one) => [
+    ...diagnoseNonessentialExits(world, one),
+    ...(isEmpty ? noteEmptyMigration(world, one) : []),
+  ]);
+  return [...findings, ...jobs, ...own];
 }
 
 /** Lists the ARNs of the task definitions that a service, a schedule or a custom resource runs. */

@@ -70,7 +70,7 @@ function checkStack(world: World, stack: Stack): readonly Finding[] {
     const found = unfilled.flatMap(({ arn, failures }) =>
       diagnosePreconditions(diagnosis, { logicalId, atMs: world.nowMs }, failures).map((one) => ({
         ...one,
-        ...describeStep(world, stack, arn, / has no key (\S+)/.exec(one.title)?.[1]),
+        ...describeStep(world, stack, arn, one.facts?.missingKey),
       })),
     );
     return found.map(({ remedies, ...finding }) =>

@@ -26,7 +26,11 @@ import type { Finding } from '../../base/findings/index.ts';
 import { createEcsContext, getAccount, type World } from '../../runtime/world/index.ts';
 import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
 import { toEndedEvent } from '../outcomes/earlier-reverts.ts';
-import { diagnoseNonessentialExits, diagnoseStatedTasks } from '../outcomes/failed-jobs.ts';
+import {
+  diagnoseNonessentialExits,
+  diagnoseStatedTasks,
+  noteEmptyMigration,
+} from '../outcomes/failed-jobs.ts';
 import { diagnoseOutage, diagnoseStableServices, toStackFinding } from '../outcomes/findings.ts';
 import { findActiveService, type StackService } from '../outcomes/stack-services.ts';
 import { describeInstanceFailure, describeTaskFailure } from '../outcomes/start-failure.ts';
@@ -125,6 +129,7 @@ function prepareTask(
     listWarnings: () => [
       ...diagnoseStableServices(stack, world, [describe()], sinceMs),
       ...diagnoseNonessentialExits(world, service),
+      ...noteEmptyMigration(world, service),
       ...diagnoseStatedTasks(world, stack),
     ],
   };

@@ -11,6 +11,7 @@ import {
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { getServicePath } from '../../runtime/loop/known-images.ts';
 import type { StackSettings, World } from '../../runtime/world/index.ts';
+import { listObservedCalls } from '../checks/aws-calls/observed.ts';
 import { changesImages, type EarlierWorld, trackEarlierWorld } from '../checks/next-tasks/reach.ts';
 import { addOmittedVariableWarnings } from '../containers/omitted-variables.ts';
 import { compareServices, listOutdatedServices } from '../containers/outdated-services.ts';
@@ -130,6 +131,8 @@ export async function finishStacks(
   const finished = await Promise.all(
     applied.map((one) => judgeStackServices(context, one, runner)),
   );
+  if (finished.some(({ world }) => isRealTime(world) && listObservedCalls(world).length > 0))
+    await context.tryDenials?.(finished);
   const isSkipped = context.inspectsOnlyFailures && finished.every(isStableEverywhere);
   const inspection = { ...context, tryTasks, before: earlier.copy };
   const done = isSkipped ? finished : await inspectStacks(finished, inspection);

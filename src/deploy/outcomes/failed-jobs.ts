@@ -7,6 +7,7 @@ import type { ContainerView } from '../../base/events/index.ts';
 import type { Finding, RawFinding } from '../../base/findings/index.ts';
 import { toFindingTarget } from '../../base/findings/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
+import { listEmptyDatabases } from '../../runtime/containers/stand-ins.ts';
 import { describeEmptyDatabase, isOmitted } from '../../runtime/containers/state.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { getAccount } from '../../runtime/world/index.ts';
@@ -40,6 +41,27 @@ export function diagnoseNonessentialExits(world: World, service: StackService): 
         : 'It is not essential, so ECS keeps the task running. If the application needs it, correct the error, and make the other containers depend on it with the condition SUCCESS.',
     });
   });
+}
+
+/** Says that a migration of a throwaway account has met no rows, on which it could fail. */
+export function noteEmptyMigration(world: World, service: StackService): readonly Finding[] {
+  const task = findServiceTask(world, service);
+  if (task === undefined || listEmptyDatabases(task).length === 0) return [];
+  const migration = task.spec.containers.find(({ name, command = [] }) => {
+    const { status, exitCode } = task.containers[name] ?? {};
+    const hasRun = status === 'running' || exitCode === 0;
+    return hasRun && /migrat|alembic|flyway|liquibase/i.test([name, ...command].join(' '));
+  });
+  if (migration === undefined) return [];
+  const ended = { name: migration.name, exitCode: 0, logTail: [] };
+  const finding = toStackFinding(service.stack, {
+    ...describeExit(service, task.spec.taskDefinition, ended),
+    code: 'ONLY-HERE',
+    severity: 'note',
+    title: `The migration in container ${migration.name} of ${service.logicalId} ran only on an empty database`,
+    hint: 'It can still fail on existing rows. To try that, create rows with "deploy --base <revision> --before-update <command>".',
+  });
+  return [finding];
 }
 
 /** Describes the latest task of each custom resource, if it has failed. */

@@ -139,7 +139,12 @@ export interface DeployRequest extends RolloutOptions, DiffRequest, AwsAccess, K
   readonly scale?: { readonly [name: string]: number };
   /** A shell command or a callback that runs once the services answer. A callback fails by throwing or by returning false. Requires containers. */
   readonly test?: string | ((context: SmokeTestContext) => unknown);
-  /** How long `test` may take. @default 600000 */
+  /**
+   * Like `test`, but runs once `base` serves, so that the update meets the data that it creates.
+   * Requires `base`, and makes Docker the default runtime.
+   */
+  readonly beforeUpdate?: string | ((context: SmokeTestContext) => unknown);
+  /** How long `test` and `beforeUpdate` may each take. @default 600000 */
   readonly testTimeoutMs?: number;
   /** @internal Receives the result of `test`. */
   onTested?(result: TestResult): void;
@@ -162,8 +167,9 @@ export interface DeployRequest extends RolloutOptions, DiffRequest, AwsAccess, K
   /** Use a throwaway account: ignore `stateDir`, and remove all containers. @default false */
   readonly ephemeral?: boolean;
   /**
-   * The template or cloud assembly to deploy first, so that `target` is an update. With `app`, it
-   * can be another checkout of the CDK project. Implies `ephemeral`. @default - none
+   * The Git revision, template or cloud assembly to deploy first, so that `target` is an update. A
+   * path that exists takes precedence. With `app`, it can be another checkout of the CDK project.
+   * Implies `ephemeral`. @default - none
    */
   readonly base?: string;
   /** Fail only on findings that the base does not have. Without a base, all are new. @default false */

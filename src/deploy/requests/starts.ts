@@ -2,7 +2,7 @@
 
 import type { Finding } from '../../base/findings/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
-import type { TaskStandIn } from '../../runtime/containers/index.ts';
+import type { DenialTrial, TaskStandIn } from '../../runtime/containers/index.ts';
 import type { ReplayedCall } from '../../runtime/world/index.ts';
 
 /** How long a task with health checks is watched by default. */
@@ -50,6 +50,8 @@ export interface ServiceStart {
   readonly passedChecks?: true;
   /** The AWS calls of a healthy task. */
   readonly calls?: readonly ReplayedCall[];
+  /** Set if another task was refused the calls that its role denies. */
+  readonly denialTrial?: DenialTrial;
   /** What a healthy start leaves open about the start of its containers. */
   readonly assumptions?: readonly string[];
 }

@@ -11,6 +11,8 @@ import {
 import { existsSync, join, resolve } from '../../base/host/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { ResolvedDeploy } from '../requests/index.ts';
+import type { BaseCheckout } from './base-checkout.ts';
+import type { CdkAppOptions } from './cdk-app.ts';
 import { findNestedTemplate } from './nested-template.ts';
 import { isCdkProject, openApp } from './open-app.ts';
 import {
@@ -21,20 +23,24 @@ import {
   type Targets,
 } from './targets.ts';
 
-export type BaseRequest = ResolvedDeploy & { readonly base: string };
+export type BaseRequest = ResolvedDeploy & {
+  readonly base: string;
+  readonly baseCheckout?: BaseCheckout;
+};
 
 /** @throws UserError `InvalidOption` if the base cannot be used with the other options */
-export function validateBase({ base, baseTemplateBody, target, app }: BaseRequest): void {
+export function validateBase(request: BaseRequest): void {
+  const { base, baseTemplateBody, baseCheckout, target, app } = request;
   const reject = (message: string, hint: string) => {
     throw new UserError('InvalidOption', `--base: ${message}`, { hint });
   };
-  if (baseTemplateBody !== undefined) return;
+  if (baseTemplateBody !== undefined || baseCheckout?.revision !== undefined) return;
   if (base === '-') {
     if (target === '-') reject('the target already reads standard input', 'Save one to a file.');
   } else if (!existsSync(base)) {
     reject(
       `"${base}" does not exist`,
-      'Specify the template or cloud assembly that is deployed today. For a new stack, use --ephemeral instead. For a Git revision, use "overcast-cfn check --base <revision>".',
+      'Specify the template or cloud assembly that is deployed today. For a new stack, use --ephemeral instead. A Git revision needs a target that is a file.',
     );
   } else if (app === undefined && isCdkProject(base) && !isCdkProject(target)) {
     reject(
@@ -58,23 +64,25 @@ export async function openBase(
   { stacks: head, appEnvironment }: Targets,
   outdir: string,
 ): Promise<readonly StackTarget[]> {
-  // Dockerfiles and imports describe the change.
+  // Dockerfiles and imports describe the change, unless the base has its own.
   const { app, context, templateBody, stackName, dockerfiles, resourcesToImport, ...shared } =
     request;
-  const { base, baseTemplateBody: body, baseParameters } = request;
+  const { base, baseTemplateBody: body, baseParameters, baseCheckout } = request;
+  const { context: ownContext = context, ...files } = baseCheckout?.options ?? {};
   const isAssembly = body === undefined && isFolder(base);
   const isProject = isAssembly && isCdkProject(base);
   // Stacks are matched by environment, so the base follows the one that was chosen for the change.
   const { accountId: account, region } = appEnvironment ?? resolveEnvironment(request, scenario);
   let target = base;
   if (isProject) {
-    const { runCdkApp } = await import('./cdk-app.ts');
     mkdirSync(outdir, { recursive: true, mode: 0o700 }); // The app writes with its own modes.
-    target = (await runCdkApp({ ...request, directory: base, outdir, account, region })).directory;
+    const options = { ...request, context: ownContext ?? {}, outdir, account, region };
+    target = await synthesizeBase({ ...options, directory: base }, baseCheckout?.installation);
   }
   const { stacks } = await openApp(
     {
       ...shared,
+      ...files,
       ...(appEnvironment && { account, region }),
       target,
       stacks: [],
@@ -88,6 +96,24 @@ export async function openBase(
   const matched = matchStacks(stacks, head, base);
   const needed = request.stacks.length === 0 ? matched : selectRelated(matched, head);
   return needed.map((stack) => omitChangedAssetNames(keepDeclaredParameters(stack), head));
+}
+
+/** Returns the assembly. An app that fails gets what the copy of its revision may lack. */
+async function synthesizeBase(
+  options: CdkAppOptions,
+  installation: BaseCheckout['installation'],
+): Promise<string> {
+  const { runCdkApp } = await import('./cdk-app.ts');
+  try {
+    return (await runCdkApp({ ...options, overrides: installation?.variables })).directory;
+  } catch (error) {
+    const announcement =
+      error instanceof UserError &&
+      (await installation?.repair(JSON.stringify([error.message, error])));
+    if (!announcement) throw error;
+    options.note?.(`base: It failed. ${announcement}`);
+    return synthesizeBase(options, installation);
+  }
 }
 
 function validateBaseParameters(

@@ -67,7 +67,9 @@ export async function synthesizeCdkProject(options: CdkProjectOptions): Promise<
   return { ...synthesis, assumptions: [...synthesis.assumptions, ...assumptions] };
 }
 
-export interface CdkAppOptions extends AppOptions, Pick<SynthesisOptions, 'skipsStaging'> {
+export interface CdkAppOptions
+  extends AppOptions,
+    Pick<SynthesisOptions, 'skipsStaging' | 'overrides'> {
   /** The command of `--app`, which replaces both `build` and `app` of `cdk.json`. */
   readonly app?: string | undefined;
   /** @default - `output` of `cdk.json` */

@@ -323,3 +323,11 @@ export function previewNestedTarget(
   const images = { ...(builds && { builds }), ...(profiles && { profiles }) };
   return found && { ...found, ...images, fromAssembly, parentResource: { logicalId, locate } };
 }
+
+const NESTED = /AWS::(CloudFormation::Stack|Serverless::Application)\b/;
+export const INCLUDE = 'AWS::Include';
+
+/** Whether a template has nested stacks or includes files. */
+export function readsFiles(template: string): boolean {
+  return NESTED.test(template) || template.includes(INCLUDE);
+}

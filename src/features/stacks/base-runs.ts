@@ -25,6 +25,7 @@ import { fillDeferredReferences } from '../../deploy/seeding/deferred-references
 import { listRefutedFaults } from '../../deploy/seeding/running-tasks.ts';
 import { omitGivenImages } from '../../deploy/targets/base-images.ts';
 import { isSameStack, omitBaseParameters } from '../../deploy/targets/base-targets.ts';
+import { readsFiles } from '../../deploy/targets/nested-template.ts';
 import type { LocalProject } from '../../deploy/targets/open-app.ts';
 import type { StackTarget, Targets } from '../../deploy/targets/targets.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
@@ -34,7 +35,6 @@ import type { Scenario } from '../../input/scenario/index.ts';
 import type { FindingResult } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import { createEcsContext, listTaskFaults } from '../../runtime/world/index.ts';
-import { readsFiles } from '../check/select/environment-inputs.ts';
 import { type BaseAccount, deployBase, type omitInvalid } from './deploy-base.ts';
 import { deployEachStack } from './deploy-each-stack.ts';
 import { identifySimulation } from './reuse-key.ts';
@@ -71,6 +71,8 @@ export interface Versions {
   readonly directories?: readonly string[];
   /** Options that apply to the base only. */
   readonly baseOptions?: Partial<ResolvedDeploy>;
+  /** Receives the deployed base. Returns an outcome if the update must not be tried. */
+  reviewBase?(deployed: Outcome): Outcome | undefined;
   readonly assumptions: readonly string[];
   /** Updates with the same owner share their simulations of a base, whose files must not change meanwhile. */
   readonly cacheOwner?: object;
@@ -279,7 +281,7 @@ export function usesContainers({ runtime }: ResolvedDeploy): boolean {
 /** The base reports no events, and only shows progress if it takes real time. */
 function toBaseRequest({ request, head, baseOptions }: Comparison): ResolvedDeploy {
   const { note, view } = request;
-  const { failOn, timeoutInMinutes, ...shared } = omitProgress(
+  const { failOn, timeoutInMinutes, test, onTested, outputsFile, ...shared } = omitProgress(
     omitGivenImages(request, head.stacks),
     'interruptible',
   );

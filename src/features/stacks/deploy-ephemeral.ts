@@ -27,6 +27,7 @@ import { formatCluster } from '../../runtime/backends/cluster-options.ts';
 import { holdBuiltImages } from '../../runtime/backends/image-holders.ts';
 import type { Deploy, OpenedInputs } from './base-runs.ts';
 import { listNames } from './deploy-base.ts';
+import { type BaseHooks, rehearseUpdate } from './rehearse-update.ts';
 import { updateBase, updateEachStack } from './update-base.ts';
 
 const BASE_ASSEMBLY = 'base.out';
@@ -37,14 +38,17 @@ export async function deployEphemeral(
   input: ResolvedDeploy,
   deploy: Deploy,
 ): Promise<Outcome> {
-  return runEphemeral(parent, input, async (workspace, request) => {
-    const { base } = request;
-    if (base === undefined) return await deploy(workspace, request);
-    const outcome = await deployOnBase(workspace, { ...request, base }, deploy);
-    const actual = join(workspace.stateDir, BASE_ASSEMBLY);
-    const paths = existsSync(actual) ? [{ actual, shown: join(base, 'cdk.out') }] : [];
-    return { ...outcome, result: renameTemporaryPaths(outcome.result, paths) };
-  });
+  const { base } = input;
+  const create = (request: ResolvedDeploy) => runEphemeral(parent, request, deploy);
+  if (base === undefined) return create(input);
+  const update = (request: BaseRequest, hooks: BaseHooks): Promise<Outcome> =>
+    runEphemeral(parent, request, async (workspace, own) => {
+      const outcome = await deployOnBase(workspace, { ...own, base }, hooks, deploy);
+      const actual = join(workspace.stateDir, BASE_ASSEMBLY);
+      const paths = existsSync(actual) ? [{ actual, shown: join(base, 'cdk.out') }] : [];
+      return { ...outcome, result: renameTemporaryPaths(outcome.result, paths) };
+    });
+  return rehearseUpdate({ ...input, base }, { update, create });
 }
 
 export function runEphemeral<T>(
@@ -90,13 +94,15 @@ function isWriteError(error: unknown, directory: string): boolean {
 async function deployOnBase(
   workspace: Workspace,
   input: BaseRequest,
+  hooks: BaseHooks,
   deploy: Deploy,
 ): Promise<Outcome> {
   validateBase(input);
   // A stack keeps its runtime, and the base says nothing about the availability of the new images.
   const isAuto = input.runtime === 'auto';
   const request: BaseRequest = isAuto ? { ...input, runtime: 'simulation' } : input;
-  const { base: target, seed = 0 } = request;
+  const { seed = 0, baseCheckout } = request;
+  const target = baseCheckout?.revision ?? request.base;
   const reject = (error: unknown) => buildRejectedOutcome(error, resolveStackName(request), seed);
   let head: OpenedInputs & Targets;
   try {
@@ -130,7 +136,9 @@ async function deployOnBase(
     .map(({ stackName }) => describeRemovedStack(stackName));
   const assumptions = [...shared, ...removed];
   const versions = { head: { ...head, runtimeReason }, base: { stacks, scenario }, target };
-  return updateEachStack(workspace, request, { ...versions, assumptions }, deploy);
+  const baseOptions = { ...baseCheckout?.options, ...hooks.baseOptions };
+  const all = { ...versions, ...hooks, baseOptions, assumptions };
+  return updateEachStack(workspace, request, all, deploy);
 }
 
 export function describeRemovedStack(stackName: string): string {

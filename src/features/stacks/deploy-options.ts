@@ -10,6 +10,7 @@ import { isRealTime } from '../../runtime/backends/backends.ts';
 
 export function validateOptions(request: ResolvedDeploy): void {
   const { scenario, runtime, stackPolicy } = request;
+  validateBeforeUpdate(request);
   validateTest(request);
   for (const [name, count] of Object.entries(request.scale ?? {}))
     if (!(Number.isInteger(count) && count >= 0 && count <= MAX_SCALE))
@@ -57,11 +58,27 @@ export function validateOptions(request: ResolvedDeploy): void {
   });
 }
 
+function validateBeforeUpdate({ beforeUpdate, base, fromAws, runtime }: ResolvedDeploy): void {
+  if (beforeUpdate === undefined) return;
+  const refuse = (problem: string, hint: string): never => {
+    throw new UserError('InvalidOption', `--before-update ${problem}`, { hint });
+  };
+  if (!isCommand(beforeUpdate))
+    refuse('requires a command', "Specify one, as in --before-update 'npm run seed'.");
+  if (base === undefined) refuse('requires --base', 'Specify the old version, as in --base main.');
+  if (fromAws) refuse('cannot be used with --from-aws', 'Remove one of the options.');
+  if (runtime === 'simulation') refuse('requires containers', 'Use --runtime docker.');
+}
+
+function isCommand(command: ResolvedDeploy['test']): boolean {
+  return typeof command === 'function' || (typeof command === 'string' && command.trim() !== '');
+}
+
 function validateTest(request: ResolvedDeploy): void {
-  const { test, testTimeoutMs, execute, runtime } = request;
+  const { test = request.beforeUpdate, testTimeoutMs, execute, runtime } = request;
   if (test === undefined && testTimeoutMs === undefined) return;
   const hint = "Specify a command, as in --test 'curl -f $OUTPUT_Url' --test-timeout 2m.";
-  if (typeof test !== 'function' && !(typeof test === 'string' && test.trim()))
+  if (!isCommand(test))
     throw new UserError('InvalidOption', 'A smoke test requires --test with a command', { hint });
   if (testTimeoutMs !== undefined && !(testTimeoutMs > 0))
     throw new UserError('InvalidOption', '--test-timeout must be greater than 0', { hint });

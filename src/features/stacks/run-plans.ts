@@ -34,7 +34,7 @@ import {
   prepareReplay,
 } from '../../deploy/prediction/predict.ts';
 import type { Outcome } from '../../deploy/requests/index.ts';
-import { runsStage } from '../../deploy/requests/purpose.ts';
+import { getPurpose, runsStage } from '../../deploy/requests/purpose.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import {
   forkTransaction,
@@ -91,7 +91,9 @@ export async function runStacks(
   const beforeRemoval = (): void => {
     after = forkTransaction(tx);
   };
-  const own = before ? { ...context, beforeRemoval } : context;
+  const tryDenials = async (done: readonly StackOutcome[]): Promise<void> =>
+    (await import('./denied-starts.ts')).tryDeniedStarts(context, targets, done, runner);
+  const own = { ...context, tryDenials, ...(before && { beforeRemoval }) };
   const marked = await markUnpredicted(context, targets, planned, isPredicted);
   const test = await prepareTest(context, marked, runner);
   const applied = await applyStacks(own, marked, planned, runner, test?.onServing);
@@ -135,8 +137,9 @@ async function prepareTest(
   runner: OperationRunner,
 ): Promise<PendingTest | undefined> {
   const { request } = context;
-  if (!((request.test ?? request.outputsFile) && runsStage(request, 'smoke-test')))
-    return undefined;
+  // The test of a base is the command of `--before-update`.
+  const isTested = runsStage(request, 'smoke-test') || getPurpose(request).kind === 'deployed-base';
+  if (!((request.test ?? request.outputsFile) && isTested)) return undefined;
   return (await import('./smoke-test/observe-deployment.ts')).observeDeployment(
     context,
     targets,

@@ -130,7 +130,8 @@ async function deployValidBase(
   if (outcome?.interrupted) return stop(outcome.result, [], true);
   const failure = invalid.at(-1);
   if (failure && (needsValid || !mayCreate)) return stop(failure.result, invalid);
-  return account;
+  const refusal = outcome && comparison.reviewBase?.(outcome);
+  return refusal ? { outcome: refusal, invalid } : account;
 }
 
 /**

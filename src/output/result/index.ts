@@ -135,7 +135,7 @@ export {
 export { addRisks, isUpdateCost } from './risks.ts';
 export type { Schedule } from './schedule.ts';
 export { addServiceStates, hasReturned, type ServiceState } from './services.ts';
-export { addTestResult, hasFailedTest, skipTest } from './smoke-test.ts';
+export { addTestResult, describeFailedTest, hasFailedTest, skipTest } from './smoke-test.ts';
 export {
   changesNothing,
   createStackReview,

@@ -56,7 +56,7 @@ function findTestedStack({ stacks }: ResultDocument, { logs }: TestResult): stri
   return found?.stackName ?? '';
 }
 
-function describeFailedTest(
+export function describeFailedTest(
   { status, reason, output, logs, hints = [] }: TestResult,
   stackName: string,
   setup: ResultDocument['setup'],

@@ -1,7 +1,9 @@
 /** Local replacements for what AWS provides to tasks that run in containers. */
 
+export { refuseRequests } from './aws/observer.ts';
 export { lacksEmulator } from './aws/service.ts';
 export { readStoredValues } from './aws/stored-values.ts';
+export { listRequests } from './aws/task-calls.ts';
 export { NO_EMULATOR } from './aws/variables.ts';
 export { mergeAccounts } from './data/account.ts';
 export { findServerAt, formatServerUrl } from './data/addresses.ts';

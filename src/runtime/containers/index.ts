@@ -127,6 +127,7 @@ export {
   type ContainerTaskEvent,
   createContainerRuntimeState,
   type DataVolume,
+  type DenialTrial,
   getsRequests,
   type ImageVersion,
   isOmitted,

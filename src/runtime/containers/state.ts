@@ -336,6 +336,8 @@ export interface ContainerTask {
   displacedVolumes?: readonly string[];
   /** The distinct calls that its containers had made to the AWS emulator at the last report. */
   awsCalls?: readonly ApplicationCall[];
+  /** The denied actions that a trial task was refused, and its last output if that made it fail. */
+  denialTrial?: DenialTrial;
   /** The AWS services that it called with a made-up access key, and so not with its role. */
   servicesWithOwnKey?: readonly string[];
   /** Set if its values were checked for live systems. Releases before 0.13.0 checked only environment files. */
@@ -433,6 +435,13 @@ export interface ApplicationCall {
   readonly isExternal?: true;
   /** Set if it was made during the smoke test of the command. */
   readonly isTested?: true;
+  /** Set if a trial task failed when it was refused: its last output. */
+  readonly crash?: readonly string[];
+}
+
+export interface DenialTrial {
+  readonly actions: readonly string[];
+  readonly crash?: readonly string[];
 }
 
 export interface MissingValue {

@@ -144,6 +144,7 @@ function describeFacts(
     facts: {
       sharedCause,
       ...(isEmptySecret && { isEmptySecret }),
+      ...(failure.missingKey !== undefined && { missingKey: failure.missingKey }),
       ...(isCreationOnly && { creationFault: 'contents' }),
     },
   };

@@ -123,7 +123,7 @@ function validateSecretValue(
   const subject = toSecretSubject(task.account.secrets, task.account.other, required.secret);
   const claim = `Secret ${required.secret.split(':')[6] ?? required.secret} has the required contents`;
   if (subject !== undefined && assumeActorEffect(task, subject, claim)) return [];
-  const { at, isEmptySecret, contents, isMistake, ...details } = problem;
+  const { at, isEmptySecret, missingKey, contents, isMistake, ...details } = problem;
   const arn = findSecretArn(task.account.other, required.secret);
   const isFilled = isEmptySecret && arn !== undefined && task.account.existsOnAws?.(arn);
   if (isFilled || (contents !== undefined && !isMistake && canBeFilled(task, required.secret))) {
@@ -134,6 +134,7 @@ function validateSecretValue(
   return createSecretFailure(task, required, details).map((failure) => ({
     ...failure,
     ...(at && { at }),
+    ...(missingKey !== undefined && { missingKey }),
     ...(isInStack && contents !== undefined && { contents }),
     ...(isEmptySecret && { isEmptySecret, sharedCause: `Secret ${required.secret} is empty` }),
     ...(isEmptySecret && isInStack && { isCreationOnly: true as const }),
@@ -157,6 +158,7 @@ interface SecretProblem {
   /** The property to change, if it is not the reference to the secret. */
   readonly at?: TaskStartFailure['at'];
   readonly isEmptySecret?: true;
+  readonly missingKey?: string;
   readonly contents?: string;
   /** Whether the reference means a key that is generated for a database. */
   readonly isMistake?: boolean;
@@ -231,6 +233,7 @@ function findProblem(
     contents,
     reason: required.formatMissingKey(missing),
     cause: `Secret ${name} has no key ${missing}`,
+    missingKey: missing,
     ...(keys?.length === 0 && { isEmptySecret: true as const }),
   };
   if (keys === null)

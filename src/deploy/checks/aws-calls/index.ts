@@ -1,9 +1,15 @@
 /** Warns about the AWS calls of containers that the template would not allow on AWS. */
 
 import { findCredentialsRole } from '../../../aws/ecs/index.ts';
-import { toEnvironmentKey } from '../../../base/common/index.ts';
-import { type Finding, identifyProblem } from '../../../base/findings/index.ts';
+import { getAtPath, toEnvironmentKey } from '../../../base/common/index.ts';
+import {
+  type Finding,
+  identifyProblem,
+  isErrorFinding,
+  isSuppressed,
+} from '../../../base/findings/index.ts';
 import { listStackTree, type Stack } from '../../../cloudformation/engine/index.ts';
+import { markFailedStart } from '../../../output/result/index.ts';
 import {
   createEcsContext,
   isUndeleted,
@@ -14,13 +20,19 @@ import type { StackReport } from '../../documents/result-document.ts';
 import { mapLogicalIds } from '../../outcomes/diagnosis-context.ts';
 import { toStackFinding } from '../../outcomes/findings.ts';
 import { getLiveStack, isDeployed, type StackOutcome } from '../../outcomes/stack-outcome.ts';
+import type { StackService } from '../../outcomes/stack-services.ts';
 import type { DeployContext } from '../../planning/plan-stacks.ts';
 import { getObservedCalls } from '../../requests/purpose.ts';
 import { listApiClients } from '../resource-access/clients.ts';
 import type { Caller } from './caller.ts';
-import { listObservedCalls, listRunningTasks, resolveCalls } from './observed.ts';
+import {
+  listObservedCalls,
+  listRunningTasks,
+  type ResolvedCall,
+  resolveCalls,
+} from './observed.ts';
 import { listOwnKeyNotes } from './own-keys.ts';
-import { reviewPermissions } from './permissions.ts';
+import { listRefusableCalls, reviewPermissions } from './permissions.ts';
 import { reviewRoutes } from './routes.ts';
 
 /**
@@ -43,13 +55,18 @@ export function addAwsCallWarnings(
       .flatMap((stack) => listCallers(world, stack, observed))
       .flatMap((caller) =>
         [reviewPermissions(caller), reviewRoutes(caller)].map(({ findings, assumed }) => ({
+          caller,
           findings: findings.map((finding) => toStackFinding(caller.stack, finding)),
           // The run with containers has already listed them.
           assumed: world.seen === undefined ? assumed : [],
         })),
       );
+    const crashed = reviews.find(({ findings }) => findings.some(isErrorFinding))?.caller;
     return {
       ...outcome,
+      result: crashed
+        ? markFailedStart(outcome.result, describeCrashLoop(crashed))
+        : outcome.result,
       findings: [...outcome.findings, ...reviews.flatMap(({ findings }) => findings), ...notes],
       assumptions: [...outcome.assumptions, ...new Set(reviews.flatMap(({ assumed }) => assumed))],
     };
@@ -68,6 +85,26 @@ export function listPredictedCallWarnings(
       stacks.includes(one.stackName) &&
       !findings.some((local) => identifyProblem(local) === identifyProblem(one)),
   );
+}
+
+/** Only a circuit breaker and App Runner give up on tasks that keep failing. */
+function describeCrashLoop({ stack, client }: Caller): 'failed' | 'would-hang' {
+  const path = ['DeploymentConfiguration', 'DeploymentCircuitBreaker', 'Enable'];
+  const hasBreaker =
+    String(getAtPath(stack.resources[client.logicalId]?.properties, path)) === 'true';
+  return hasBreaker || client.isAppRunner ? 'failed' : 'would-hang';
+}
+
+/** Lists the calls of a service's start that a trial task can be refused. */
+export function listDeniedCalls(
+  { request }: DeployContext,
+  world: World,
+  { stack, logicalId }: StackService,
+): readonly ResolvedCall[] {
+  if (!request.predict || isSuppressed('AWS-CALL-DENIED', request.ignore)) return [];
+  return listCallers(world, stack, listObservedCalls(world))
+    .filter(({ client }) => client.logicalId === logicalId)
+    .flatMap(listRefusableCalls);
 }
 
 function listCallers(world: World, stack: Stack, observed: readonly ReplayedCall[]): Caller[] {

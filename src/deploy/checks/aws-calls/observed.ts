@@ -5,7 +5,7 @@ import { snapshotTasks } from '../../../aws/ecs/index.ts';
 import type { WorkloadSpec } from '../../../aws/task-runtime/index.ts';
 import type { EnvironmentKey } from '../../../base/common/index.ts';
 import type { Stack } from '../../../cloudformation/engine/index.ts';
-import type { ApplicationCall } from '../../../runtime/containers/index.ts';
+import type { ApplicationCall, DenialTrial } from '../../../runtime/containers/index.ts';
 import {
   createEcsContext,
   findStackResource,
@@ -36,12 +36,21 @@ export function listObservedCalls(world: World): readonly ReplayedCall[] {
   const callers = [...new Set([...running, ...tested])].filter(({ awsCalls }) => awsCalls);
   if (callers.length === 0) return [];
   const resources = indexResources(world);
-  return callers.flatMap(({ spec: { owner }, awsCalls = [] }) => {
+  return callers.flatMap(({ spec: { owner }, awsCalls = [], denialTrial }) => {
     const service = owner === null ? undefined : findResourcePath(world, owner);
     return service === undefined
       ? []
-      : awsCalls.map((call) => ({ service, ...replaceArn(call, resources) }));
+      : awsCalls.map((call) => ({
+          service,
+          ...replaceArn(addCrash(call, denialTrial), resources),
+        }));
   });
+}
+
+export function addCrash(call: ApplicationCall, trial: DenialTrial | undefined): ApplicationCall {
+  return trial?.crash && trial.actions.includes(call.action ?? '')
+    ? { ...call, crash: trial.crash }
+    : call;
 }
 
 export function listRunningTasks(world: World, key: EnvironmentKey): readonly WorkloadSpec[] {

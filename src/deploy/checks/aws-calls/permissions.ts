@@ -51,6 +51,17 @@ export function reviewPermissions(caller: Caller): CallReview {
   return { findings: groups.map((group) => describeDenials(caller, group)), assumed };
 }
 
+/** Lists the calls of a start that AWS certainly denies. A resource of the stacks needs no creation. */
+export function listRefusableCalls(caller: Caller): readonly ResolvedCall[] {
+  const { role, calls } = caller;
+  return calls.filter((call) => {
+    const { action, isTested, target } = call;
+    if (role === undefined || action === undefined || isTested) return false;
+    if (target && action.includes(':Create')) return false;
+    return decide(caller, role, { ...call, action })?.allowed === false;
+  });
+}
+
 /** Returns undefined for a role outside the stacks. */
 function decide(
   { world, stack }: Caller,
@@ -125,21 +136,28 @@ function describeDenials(
         }
       : one.resource && { arn: one.resource }),
   }));
+  const crash = calls.find((one) => one.crash)?.crash;
+  const effect = crash
+    ? 'A trial task got the access denied error that AWS returns, and failed.'
+    : 'The emulator answered, but AWS returns an access denied error, and the tasks fail unless the application handles it.';
   return {
     code: 'AWS-CALL-DENIED',
-    severity: 'warning',
+    severity: crash ? 'error' : 'warning',
     ...(calls.some(({ isTested }) => isTested) && { causedByTest: true }),
     relation: `${client.logicalId} ${denial.by}`,
     logicalId: client.logicalId,
     where: toFindingTarget(stack.model.resources[located]?.source, ['Resources', located]).where,
     key: calls.map(({ action }) => action ?? ''),
     title: `The ${kind} of ${client.logicalId} does not allow ${formatCall(caller, call)}${more}`,
-    evidence: toEvidence(
-      denied.map(
-        (one) => `A container called ${formatCall(caller, one.call)}, but ${explain(one, names)}`,
+    evidence: [
+      ...toEvidence(
+        denied.map(
+          (one) => `A container called ${formatCall(caller, one.call)}, but ${explain(one, names)}`,
+        ),
       ),
-    ),
-    hint: `The emulator answered, but AWS returns an access denied error, and the tasks fail unless the application handles it. ${formatAdvice(denied, role)}`,
+      ...(crash ?? []).map((text) => ({ source: 'container-log', atMs: null, text }) as const),
+    ],
+    hint: `${effect} ${formatAdvice(denied, role)}`,
     ...(remedy && { remedies: [remedy] }),
     ...(isGrantable && { facts: { deniedCalls: { role, grants } } }),
   };

@@ -6,7 +6,7 @@ import type { Finding } from '../../../base/findings/index.ts';
 import { getTraits } from '../../../runtime/backends/backends.ts';
 import { listStandIns } from '../../../runtime/containers/index.ts';
 import { createDeployedBase, type World } from '../../../runtime/world/index.ts';
-import { listObservedCalls, toResourcePath } from '../../checks/aws-calls/observed.ts';
+import { addCrash, listObservedCalls, toResourcePath } from '../../checks/aws-calls/observed.ts';
 import { offerDockerfiles } from '../../checks/failed-pulls.ts';
 import { diagnosePlaceholderImages } from '../../checks/placeholder-images.ts';
 import { listStackAssumptions } from '../../outcomes/findings.ts';
@@ -22,10 +22,11 @@ import type { ObservedStarts, ServiceStart, StartControl } from '../../requests/
 import type { PlannedBuild } from '../container-plan.ts';
 import type { ContainerRunner } from '../stack-waiter.ts';
 import { type PlannedStart, prepareTaskStart } from '../task-start.ts';
+import { tryDenials } from './denial-trials.ts';
 import { findPipelineObstacle, locatePipelineFindings } from './pipeline-starts.ts';
 import { assignBuilds, buildStartImages } from './start-images.ts';
 import type { StartResult } from './start-result.ts';
-import { startServices } from './start-services.ts';
+import { findAbort, startServices } from './start-services.ts';
 import { listPreStartDefinitions, listStatedStarts, runStatedStarts } from './stated-tasks.ts';
 
 export interface RequestedStart extends Omit<PlannedStart, 'task'> {
@@ -98,7 +99,18 @@ export async function observeServices(
   });
   const [first] = requested;
   const assumptions = first ? listStackAssumptions(world, first.service.stack) : [];
-  return { starts, assumptions, interrupted: runner.interrupted };
+  const tried: ServiceStart[] = [];
+  for (const start of starts) {
+    const one = ready.find(({ id, isSelected }) => isSelected && id === start.service);
+    const isTried = one && start.outcome === 'healthy' && start.calls?.length && !findAbort(runner);
+    const denialTrial = isTried ? await tryDenials(context, one, runner) : undefined;
+    const calls = (start.calls ?? []).map((made) => ({
+      ...made,
+      call: addCrash(made.call, denialTrial),
+    }));
+    tried.push(denialTrial ? { ...start, denialTrial, calls } : start);
+  }
+  return { starts: tried, assumptions, interrupted: runner.interrupted };
 }
 
 function findPlaceholder(

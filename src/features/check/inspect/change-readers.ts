@@ -4,12 +4,12 @@ import { posix } from 'node:path';
 import { CONFIG_FILES } from '../../../base/common/index.ts';
 import { resolve } from '../../../base/host/index.ts';
 import { expandTarget } from '../../../deploy/targets/expand-target.ts';
+import { readsFiles } from '../../../deploy/targets/nested-template.ts';
 import type { ChangedInput } from '../../../input/discovery/index.ts';
 import { viewStack, walkStack } from '../../../input/language/index.ts';
 import type { ResultDocument, StackResult } from '../../../output/result/index.ts';
 import { findRootStack } from '../../../output/result/index.ts';
 import { listNestedPath } from '../../stacks/index.ts';
-import { readsFiles } from '../select/environment-inputs.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
 import type { CheckedService } from '../simulate/starts/checked-service.ts';
 

@@ -226,12 +226,13 @@ function describeLaterCommits(revision: Revision): readonly ProjectChoice[] {
 /** Returns the base's version of each given Dockerfile. One outside the repository has no other. */
 export function toBaseDockerfiles(
   given: CheckRequest['dockerfiles'] = {},
-  { project, head, root }: BaseRevision,
+  { project, head, root, isGiven }: BaseRevision,
 ) {
+  const checkout = isGiven ? project.directory : root;
   const entries = Object.entries(given).map(([image, path]) => {
     const own = toDockerfilePath(path);
     const file = join(project.directory, relative(head.directory, own));
-    return [image, file.startsWith(`${root}${sep}`) ? file : own] as const;
+    return [image, file.startsWith(`${checkout}${sep}`) ? file : own] as const;
   });
   const isUsable = (file: string) =>
     existsSync(file) && /^\s*FROM\s/im.test(readFileSync(file, 'utf8'));

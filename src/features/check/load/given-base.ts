@@ -9,12 +9,14 @@ import {
 } from '../../../deploy/project/given-assembly.ts';
 import type { LoadedProject } from '../../../deploy/project/load-project.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import { findOtherCheckout } from '../../../deploy/targets/base-checkout.ts';
 import { type ImageAsset, openAssembly } from '../../../input/assembly/index.ts';
-import type { ProjectChoice } from '../../../input/discovery/index.ts';
+import { listProjectFiles, type ProjectChoice } from '../../../input/discovery/index.ts';
 import { type BaseRevision, NO_INSTALLATION } from './base-revision.ts';
 
 const SHARED_FILES =
   "it uses the work tree's configuration, and its Dockerfiles for images that are not assets";
+const OWN_FILES = "it uses the work tree's configuration, and the Dockerfiles of its own checkout";
 
 /** Returns undefined without `baseAssembly`. */
 export function readGivenBase(
@@ -36,21 +38,28 @@ export function readGivenBase(
     if (old !== undefined && lacksDockerfiles(old, own))
       unreproduced.add(`${old} lacks the Dockerfile of a changed image asset`);
     const root = resolve(old ?? own);
+    const checkout = old && findOtherCheckout(project.directory, own, old);
+    const files = checkout ? listProjectFiles(checkout) : head.files;
     const choice: ProjectChoice = {
       kind: 'app',
       subject: environment === undefined ? 'base' : `base of ${environment}`,
       chosen: old ?? null,
       reason:
-        old === undefined ? 'no --base-assembly names it, so its stacks are new' : SHARED_FILES,
+        old === undefined
+          ? 'no --base-assembly names it, so its stacks are new'
+          : checkout
+            ? OWN_FILES
+            : SHARED_FILES,
     };
     const apps = old === undefined ? [] : project.apps.map((app) => ({ ...app, directory: root }));
     return {
       ...head,
       isGiven: true,
-      sources: { base: head.files, head: head.files },
+      files,
+      sources: { base: files, head: head.files },
       revision: { name: old ?? '(none)', commit: '', root: resolve(own), prefix: '' },
       root,
-      project: { ...project, apps },
+      project: { ...project, apps, ...(checkout && { directory: checkout }) },
       head: { ...project, choices: [...project.choices, choice, ...removed] },
       environments: next.flatMap(({ stage }) => (stage && findAssembly(base, stage) ? stage : [])),
       select,

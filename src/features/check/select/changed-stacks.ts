@@ -14,9 +14,10 @@ import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
 import type { LoadedProject } from '../../../deploy/project/load-project.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
 import { isSameStack } from '../../../deploy/targets/base-targets.ts';
+import { readsFiles } from '../../../deploy/targets/nested-template.ts';
 import { listChangedFiles, loadAgreements, mayBeInput } from '../../../input/discovery/index.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
-import { describeStack, readsFiles } from './environment-inputs.ts';
+import { describeStack } from './environment-inputs.ts';
 
 type Stacks = readonly LinkedTarget[];
 

@@ -7,6 +7,7 @@ import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
 import type { LoadedProject } from '../../../deploy/project/load-project.ts';
 import { openTemplates } from '../../../deploy/project/open-templates.ts';
 import type { CheckRequest } from '../../../deploy/requests/index.ts';
+import { INCLUDE, readsFiles } from '../../../deploy/targets/nested-template.ts';
 import { readScenario } from '../../../deploy/targets/targets.ts';
 import {
   listChangedFiles,
@@ -16,8 +17,6 @@ import {
 import { prepareGroups } from '../open/prepare-groups.ts';
 
 const DATA_FILE = /\.(json|ya?ml|template|cfn|txt)$/i;
-const NESTED = /AWS::(CloudFormation::Stack|Serverless::Application)\b/;
-const INCLUDE = 'AWS::Include';
 
 export interface Inputs {
   readonly digest: string;
@@ -26,10 +25,6 @@ export interface Inputs {
   readonly readsFiles: boolean;
   /** Whether it may name a file outside its directory. */
   readonly leavesDirectory: boolean;
-}
-
-export function readsFiles(template: string): boolean {
-  return NESTED.test(template) || template.includes(INCLUDE);
 }
 
 function summarizeInputs(text: string): Inputs {

@@ -2,12 +2,20 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SECOND_MS, summarizeOutput } from '../../../base/common/index.ts';
+import { isFailedTask } from '../../../base/events/index.ts';
 import { compareServices } from '../../../deploy/containers/outdated-services.ts';
 import type { StackWaiter } from '../../../deploy/containers/stack-waiter.ts';
 import type { DeployedStack } from '../../../deploy/execution/deploy-stacks.ts';
 import type { OperationRunner } from '../../../deploy/execution/run-operation.ts';
 import { isAborted } from '../../../deploy/execution/run-operation.ts';
+import {
+  findActiveService,
+  findServiceTask,
+  listStackServices,
+  type StackService,
+} from '../../../deploy/outcomes/stack-services.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
+import { isBase } from '../../../deploy/requests/purpose.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../deploy/workspace/workspace.ts';
 import type { TestResult } from '../../../output/result/index.ts';
@@ -93,6 +101,12 @@ async function runSmokeTest(
     .flatMap((one) => compareServices(one.world, one.stack, known))
     .find(({ changes }) => changes.length > 0);
   if (outdated) return skipTest(`${outdated.logicalId} does not run its new version`);
+  const skipIfDown = (): TestResult | undefined => {
+    const down = isBase(request) ? findDownService(stacks) : undefined;
+    return down && skipTest(`${down.logicalId} does not start`);
+  };
+  const skipped = skipIfDown();
+  if (skipped) return skipped;
   const inputs = collectTestInputs(stacks, listDatabaseVariables(world, tx.worlds, known));
   const { withheld } = inputs;
   const mask = (lines: readonly string[]): readonly string[] =>
@@ -100,7 +114,8 @@ async function runSmokeTest(
   const lack = `The test does not get these outputs, which are hidden or could lead to the live site: ${withheld.join(', ')}`;
   if (withheld.length > 0) request.note?.(lack, 'detail');
   await awaitListeners(waiter, Object.values(inputs.env), signal);
-  request.note?.('Running the test', 'wait');
+  const noun = isBase(request) ? 'command of --before-update' : 'test';
+  request.note?.(`Running the ${noun}`, 'wait');
   const reading = new AbortController();
   try {
     const logs = await recordLogs(tx.workspace, world, reading.signal);
@@ -111,8 +126,10 @@ async function runSmokeTest(
       maskKnown: (text) => maskContainerOutput([text], world).join(''),
     });
     const seconds = (Date.now() - startedAtMs) / SECOND_MS;
-    request.note?.(`The test ${end.reason ?? 'has ended'}`, 'detail');
+    request.note?.(`The ${noun} ${end.reason ?? 'has ended'}`, 'detail');
     if (!signal.aborted) await sleep(AFTERMATH_MS).then(endWatch).then(flush);
+    const excused = end.status === 'passed' || signal.aborted ? undefined : skipIfDown();
+    if (excused) return excused;
     const command = typeof request.test === 'string' ? request.test : '';
     const usesUrl = /\bOVERCAST_CFN_URL\b/.test(command);
     const lacksUrl =
@@ -136,6 +153,19 @@ async function runSmokeTest(
   } finally {
     reading.abort();
   }
+}
+
+/** A base is taken as deployed even if its tasks fail. */
+function findDownService(stacks: readonly DeployedStack[]): StackService | undefined {
+  return stacks
+    .flatMap(({ world, stack }) =>
+      listStackServices(world, stack).filter((service) => {
+        const { desiredCount = 0, stopped = {} } = findActiveService(world, service) ?? {};
+        const hasFailed = Object.values(stopped).some(({ first }) => first.some(isFailedTask));
+        return desiredCount > 0 && (hasFailed || findServiceTask(world, service)?.phase !== 'up');
+      }),
+    )
+    .at(0);
 }
 
 /** Lists what can fail a test although no container is at fault. */

@@ -27,6 +27,7 @@ export interface ObservedRequest {
 }
 
 const CALLS_PATH = '/moto-api/overcast-cfn/calls';
+const REFUSALS_PATH = '/moto-api/overcast-cfn/refusals';
 const TLS_PATH = '/moto-api/overcast-cfn/tls';
 export const CERTIFICATE_PATH = '/overcast-cfn/observer/server.pem';
 const SCRIPT_DIRECTORY = '/overcast-cfn/observer';
@@ -78,4 +79,14 @@ export async function readRequests(
   const calls: unknown = parseObject(body)?.['calls'];
   if (!Array.isArray(calls)) throw new BackingError(`${origin} did not list its calls`);
   return calls;
+}
+
+/** Makes the emulator deny these requests to the tasks that start from now on, and no others. */
+export async function refuseRequests(
+  origin: string,
+  requests: readonly ObservedRequest[],
+): Promise<void> {
+  const init = { method: 'PUT', body: JSON.stringify(requests) };
+  const { status } = await sendRequest(origin + REFUSALS_PATH, new AbortController().signal, init);
+  if (status !== 204) throw new BackingError(`${origin} cannot refuse calls`);
 }

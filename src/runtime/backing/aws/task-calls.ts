@@ -64,14 +64,12 @@ export async function assignCalls(
     const foreign = own.filter(({ address }) => address !== undefined);
     if (foreign.length > 0)
       task.servicesWithOwnKey = [...new Set(foreign.map(({ service }) => service))];
-    const calls = own
-      .filter((one) => !foreign.includes(one))
-      .map(
-        (request): ApplicationCall => ({
-          ...toApplicationCall(request, { accountId, resources, pools, conceal }),
-          ...(request.ageMs <= testedMs && { isTested: true }),
-        }),
-      );
+    const signed = own.filter((one) => !foreign.includes(one));
+    const calls = signed.map((request): ApplicationCall => {
+      const call = toApplicationCall(request, { accountId, resources, pools, conceal });
+      getRequests(task).set(JSON.stringify({ ...request, ageMs: 0 }), { request, call });
+      return { ...call, ...(request.ageMs <= testedMs && { isTested: true }) };
+    });
     task.awsCalls = [...new Map(calls.map((call) => [JSON.stringify(call), call])).values()];
     const { owner } = task.spec;
     if (owner === null) continue;
@@ -85,6 +83,24 @@ export async function assignCalls(
         state.missingValues = { ...state.missingValues, [owner]: [...known, missing] };
     }
   }
+}
+
+/** A request can hold a secret, so it stays in memory. */
+const getRequests = memoizeWeakly(
+  (_: ContainerTask) =>
+    new Map<string, { readonly request: ObservedRequest; readonly call: ApplicationCall }>(),
+);
+
+/** Lists the requests by which a task made these calls during this command. */
+export function listRequests(
+  task: ContainerTask,
+  calls: readonly ApplicationCall[],
+): readonly ObservedRequest[] {
+  return [...getRequests(task).values()].flatMap(({ request, call }) =>
+    calls.some((one) => one.action === call.action && one.resource === call.resource)
+      ? request
+      : [],
+  );
 }
 
 const getFailedOwners = memoizeWeakly((_: BackingContext) => new Set<unknown>());

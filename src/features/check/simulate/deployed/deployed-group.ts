@@ -3,9 +3,9 @@
 import { memoize } from '../../../../base/common/index.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import { readFootprint } from '../../../../deploy/planning/stack-footprint.ts';
+import { readsFiles } from '../../../../deploy/targets/nested-template.ts';
 import { isStated, type ParsedStack } from '../../../../input/discovery/index.ts';
 import type { OpenedEnvironment } from '../../open/open-environment.ts';
-import { readsFiles } from '../../select/environment-inputs.ts';
 import type { GroupFiles, Stacks } from './group-run.ts';
 import { listSpareStacks } from './spare-stacks.ts';
 import { omitReleasedLinks, orderStacks, type Precedence } from './stack-order.ts';

@@ -7,9 +7,9 @@ import {
   type LinkedTarget,
 } from '../../../../deploy/planning/parameter-sources.ts';
 import { readFootprint } from '../../../../deploy/planning/stack-footprint.ts';
+import { readsFiles } from '../../../../deploy/targets/nested-template.ts';
 import { findCommandWithout, findPossibleDeployer } from '../../../../input/discovery/index.ts';
 import { listNames } from '../../../stacks/index.ts';
-import { readsFiles } from '../../select/environment-inputs.ts';
 import { findTemplate, type GroupFiles, type Stacks } from './group-run.ts';
 
 /**

@@ -10,6 +10,7 @@ import {
 import { mayObserve, selectAcrossVersions } from '../../../../deploy/planning/affected-stacks.ts';
 import { findRootName } from '../../../../deploy/planning/placeholder-survey.ts';
 import type { ResolvedDeploy } from '../../../../deploy/requests/index.ts';
+import { readsFiles } from '../../../../deploy/targets/nested-template.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 import type { ResultDocument } from '../../../../output/result/index.ts';
 import {
@@ -20,7 +21,6 @@ import {
   omitStacks,
   type Versions,
 } from '../../../stacks/index.ts';
-import { readsFiles } from '../../select/environment-inputs.ts';
 
 type Stacks = readonly StackTarget[];
 

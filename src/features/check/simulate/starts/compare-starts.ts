@@ -100,6 +100,8 @@ async function observeControls(
     if (!control) return undefined;
     const isDeployed = isSourceUnknown || observed === running;
     const judgment = judgeStart(start, control);
+    if (observed !== running && control.failure && sharesBuild(start, selection, context))
+      return undefined;
     if (isDeployed && !isUsableControl(control, start, judgment)) return undefined;
     return { control, kind: judgment.kind, isOld: isExcused(judgment) };
   };
@@ -118,6 +120,19 @@ async function observeControls(
     return (built?.kind === 'no-control' ? (pulled ?? built) : (built ?? pulled))?.control ?? [];
   });
   return { starts, interrupted: own.interrupted };
+}
+
+/** A base assembly without a checkout runs the change's code, so its failure excuses nothing. */
+function sharesBuild(
+  { service }: ServiceStart,
+  { wanted }: StartSelection,
+  { command: { base } }: OpenedEnvironment,
+): boolean {
+  if (!base?.isGiven || base.sources.base !== base.sources.head) return false;
+  return wanted
+    .filter(({ affected }) => isSameService(affected.service, service))
+    .flatMap(({ affected }) => affected.containers)
+    .some(({ build }) => build !== undefined && build.hash === undefined);
 }
 
 /** Starts the base of these services for the whole watch, to learn which AWS calls it makes. */

@@ -13,6 +13,7 @@ import {
 } from '../../../../deploy/requests/index.ts';
 import type { getObservedCalls, Purpose } from '../../../../deploy/requests/purpose.ts';
 import { isSameStack } from '../../../../deploy/targets/base-targets.ts';
+import { readsFiles } from '../../../../deploy/targets/nested-template.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
 import {
@@ -33,7 +34,7 @@ import {
 import { type BaseRevision, listVersionDirectories } from '../../load/base-revision.ts';
 import { type GroupBase, type OpenedBase, openBaseStacks } from '../../open/open-base.ts';
 import type { MissingAccess, PartialResult } from '../../open/unchecked.ts';
-import { describeStack, readsFiles } from '../../select/environment-inputs.ts';
+import { describeStack } from '../../select/environment-inputs.ts';
 import type { Ancestors } from '../history/ancestors.ts';
 import { updateDeployed } from '../history/earlier-base.ts';
 import {
