@@ -248,7 +248,7 @@ describe('the GitHub Action', () => {
       [{ stacks: 'One' }, /stacks input needs a target/],
       [{ test: 'true' }, /test input needs a target/],
       [{ target: 'stack.yml', test: 'true', runtime: 'simulation' }, /--test requires containers/],
-      [{ target: 'stack.yml', environment: 'prod' }, /cannot be used with a target/],
+      [{ 'before-update': 'true' }, /needs a target and a base/],
       [{ target: 'stack.yml', 'fail-on': 'never\n::warning::' }, /is invalid/],
       [{ target: 'stack.yml', parameters: '--help' }, /not a valid parameter override/],
     ] as const) {

@@ -118,11 +118,16 @@ export function listBlockers({ ends }: AppliedStacks): ReadonlyMap<string, strin
   );
 }
 
-/** Judges and inspects the stacks, and applies `--follow` and `--rm`. */
+/**
+ * Judges and inspects the stacks, and applies `--follow` and `--rm`.
+ *
+ * @param tryDenials - Called before the inspection, if a container has called AWS
+ */
 export async function finishStacks(
   context: DeployContext,
   { ends, earlier }: AppliedStacks,
   runner: OperationRunner,
+  tryDenials?: (done: readonly StackOutcome[]) => Promise<void>,
 ): Promise<readonly StackOutcome[]> {
   const applied = ends.flatMap((end) => {
     if (end.status === 'rejected') throw end.reason;
@@ -132,7 +137,7 @@ export async function finishStacks(
     applied.map((one) => judgeStackServices(context, one, runner)),
   );
   if (finished.some(({ world }) => isRealTime(world) && listObservedCalls(world).length > 0))
-    await context.tryDenials?.(finished);
+    await tryDenials?.(finished);
   const isSkipped = context.inspectsOnlyFailures && finished.every(isStableEverywhere);
   const inspection = { ...context, tryTasks, before: earlier.copy };
   const done = isSkipped ? finished : await inspectStacks(finished, inspection);

@@ -19,7 +19,6 @@ import { getAwsState, isCreationAssumed } from '../../runtime/world/index.ts';
 import { reportRejection } from '../documents/rejection.ts';
 import type { StackReport } from '../documents/result-document.ts';
 import type { ReusedReports } from '../documents/reused-reports.ts';
-import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import type { ResolvedDeploy } from '../requests/index.ts';
 import { runsStage } from '../requests/purpose.ts';
 import type { FunctionRunner } from '../seeding/run-functions.ts';
@@ -69,8 +68,6 @@ export interface DeployContext {
   readonly onChangedValue?: (() => void) | undefined;
   /** The containers that crashed under emulation in another account of this command. */
   readonly emulatorCrashes?: readonly string[];
-  /** Called before the stacks are inspected, if a container has called AWS. */
-  tryDenials?(done: readonly StackOutcome[]): Promise<void>;
   /** Called before `--rm` deletes the stacks. */
   beforeRemoval?(): void;
   /** Set by `markSettled`. It does not apply to a fork of the transaction. */

@@ -93,13 +93,13 @@ export async function runStacks(
   };
   const tryDenials = async (done: readonly StackOutcome[]): Promise<void> =>
     (await import('./denied-starts.ts')).tryDeniedStarts(context, targets, done, runner);
-  const own = { ...context, tryDenials, ...(before && { beforeRemoval }) };
+  const own = before ? { ...context, beforeRemoval } : context;
   const marked = await markUnpredicted(context, targets, planned, isPredicted);
   const test = await prepareTest(context, marked, runner);
   const applied = await applyStacks(own, marked, planned, runner, test?.onServing);
   await test?.finish();
   if (request.scale) noteUnusedScales(context, targets);
-  const done = await finishStacks(own, applied, runner);
+  const done = await finishStacks(own, applied, runner, tryDenials);
   const hasRolledBack = ({ world, result }: StackOutcome): boolean =>
     world.kind === 'docker' && result.status?.startsWith('UPDATE_ROLLBACK') === true;
   if (done.some(hasRolledBack) && runner.lost === undefined && savesAwsStates(context))

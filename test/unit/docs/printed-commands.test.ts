@@ -118,7 +118,7 @@ const PRINTERS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^features\/stacks\/exec/, ['exec']],
   [/^features\/stacks\/logs/, ['logs']],
   [/^features\/serve\//, ['serve']],
-  [/^features\/stacks\/setup\/|scaled-services/, ['deploy']],
+  [/^features\/stacks\/setup\/|scaled-services|rehearse-update|project\/base-checkout/, ['deploy']],
   [/^features\/project\//, ['deploy', 'diff']],
   [/^deploy\/project\//, ['check']],
   [/^features\/stacks\/(delete|names\/)/, ['delete']],
@@ -143,7 +143,12 @@ const NOT_PRINTED_BY_CHECK: { readonly [file: string]: readonly string[] } = {
   'features/account/read-command.ts': ['--no-execute'],
   'features/stacks/change-sets.ts': ['--change-set'],
   'features/stacks/deploy-on-facts.ts': ['--no-execute'],
-  'features/stacks/deploy-options.ts': ['--base-parameters', '--no-execute', '--ephemeral'],
+  'features/stacks/deploy-options.ts': [
+    '--base-parameters',
+    '--before-update',
+    '--no-execute',
+    '--ephemeral',
+  ],
   'output/render/verdict-text.ts': ['--rm'],
   // `check` acknowledges every capability.
   'analysis/lint/rules/cloudformation/capabilities.ts': ['--capabilities'],
