@@ -55,8 +55,9 @@ export function toTask(text: string, { exitCode }: PastedNames): JsonObject {
 export function addOutput(
   items: readonly JsonObject[],
   { quote, code }: StatedCause,
-  { exitCode = 255 }: PastedNames,
+  names: PastedNames,
 ): readonly JsonObject[] {
+  const exitCode = names.exitCode || 255;
   const line = { timestamp: '', message: quote };
   if (items.some((item) => 'containers' in item || 'tasks' in item)) return [...items, line];
   if (code !== 'WRONG-PLATFORM') return items;

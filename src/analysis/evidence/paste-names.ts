@@ -11,12 +11,15 @@ export interface PastedNames {
   readonly failedResource: string | undefined;
   /** The logical IDs of all resources that the messages say have failed. */
   readonly failedResources: readonly string[];
-  /** The only exit code of a container, other than 0. */
+  /** The only exit code of a container. It is 0 only if no container has another. */
   readonly exitCode: number | undefined;
   readonly operation: 'CREATE' | 'UPDATE';
   readonly isAboutEcs: boolean;
 }
 
+/** A shell and a CI job also report exit codes, as in "completed with exit code 1". */
+const EXIT_CODE =
+  /(?:\b[Ee]xitCode["']?:|\bExit [Cc]ode:?|(?:task exited\W{1,4}|[Cc]ontainer \S{0,80} ?exited )(?:with )?(?:exit )?code:?)\s{1,4}(0|[1-9]\d{0,2})\b/g;
 const FAILED_RESOURCES =
   /failed to (?:create|update): \[(\w[\w, ]{0,2000})\]|validation failed for resource (\w+)/g;
 
@@ -36,9 +39,9 @@ export function findNames(text: string): PastedNames {
         'gm',
       ),
     );
-  // A shell and a CI job also report exit codes, as in "completed with exit code 1".
-  const exitCode = find(
-    /(?:\b[Ee]xitCode["']?:|\bExit [Cc]ode:?|(?:task exited\W{1,4}|[Cc]ontainer \S{0,80} ?exited )(?:with )?(?:exit )?code:?)\s{1,4}([1-9]\d{0,2})\b/g,
+  const exitCodes = [...text.matchAll(EXIT_CODE)].map(([, code]) => Number(code));
+  const [exitCode, otherCode] = new Set(
+    exitCodes.some(Boolean) ? exitCodes.filter(Boolean) : exitCodes,
   );
   return {
     region:
@@ -68,7 +71,7 @@ export function findNames(text: string): PastedNames {
         ),
       ),
     ],
-    exitCode: exitCode === undefined ? undefined : Number(exitCode),
+    exitCode: otherCode === undefined ? exitCode : undefined,
     operation: /UPDATE_(?:ROLLBACK|FAILED|IN_)|\[update |failed to update/.test(text)
       ? 'UPDATE'
       : 'CREATE',

@@ -201,7 +201,7 @@ export interface DeploymentState extends DeploymentTasks {
   retiresAtMs?: EpochMs;
   /** Set until its first task has run, if the others wait for that (ECS rule 10.31). */
   resolvesImages?: true;
-  /** Consecutive failures with the same stop code, exit codes and reason, ignoring numbers. */
+  /** Consecutive failures with the same stop code, kinds of exit and reason, ignoring numbers. */
   alikeFailures: FailureStreak;
   /** The first failure, if that task was observed for longer than ECS allows. */
   overtimeFailure?: { readonly reason: string; readonly atMs: EpochMs };

@@ -95,14 +95,20 @@ export function quoteError(lines: readonly string[]): string[] {
 
 /** Selects at most `limit` lines for a report: the error, then the last lines that are not frames. */
 export function summarizeOutput(lines: readonly string[], limit: number): string[] {
-  const errors = findErrorLines(lines);
+  const errors = listWholeError(lines);
   if (errors.length === 0) return lines.slice(-limit);
   const [start = 0] = findCrash(lines);
   const others = lines.flatMap((line, index) => (index < start || isNoise(line) ? [] : [index]));
-  const last = errors.at(-1) ?? 0;
-  const details = HEADING.test(lines[last] ?? '') ? listDetails(lines, last) : [];
-  const shown = [...new Set([...errors, ...details, ...others.reverse()])].slice(0, limit);
+  const shown = [...new Set([...errors, ...others.reverse()])].slice(0, limit);
   return lines.filter((_, index) => shown.includes(index));
+}
+
+/** Adds the lines to which an error leaves its subject. */
+function listWholeError(lines: readonly string[]): number[] {
+  const errors = findErrorLines(lines);
+  const last = errors.at(-1);
+  const isHeading = last !== undefined && HEADING.test(lines[last] ?? '');
+  return isHeading ? [...errors, ...listDetails(lines, last)] : errors;
 }
 
 /** Returns the indexes of the lines that continue an error. A heading can have an empty line below it. */
@@ -114,10 +120,10 @@ function listDetails(lines: readonly string[], error: number): number[] {
   return (end < 0 ? later : later.slice(0, end)).map((_, index) => start + index);
 }
 
-/** Returns the last `limit` lines, preceded by the error if a long stack trace pushed it out. */
+/** Returns the last `limit` lines, preceded by the error and its details if a long stack trace pushed it out. */
 export function truncateOutput(lines: readonly string[], limit: number): string[] {
   const start = Math.max(0, lines.length - limit);
-  const errors = findErrorLines(lines).filter((index) => index < start);
+  const errors = listWholeError(lines).filter((index) => index < start);
   const kept = errors.flatMap((index, position) => {
     const isAdjacent = (errors[position + 1] ?? start) === index + 1;
     return [lines[index] ?? '', ...(isAdjacent ? [] : ['... (lines omitted)'])];

@@ -199,7 +199,10 @@ function findStackOutput(
   }
   const upcoming = getPendingOutputs(pending, { place, stackName });
   if (upcoming?.has(outputName)) return { value: createPendingToken(`${stackName}.${outputName}`) };
-  return stacks.length === 0 && upcoming === undefined ? 'no-stack' : 'no-output';
+  if (upcoming !== undefined) return 'no-output';
+  if (stacks.length === 0) return 'no-stack';
+  const isComplete = stacks.every(({ status }) => /^(CREATE|UPDATE|IMPORT)_COMPLETE/.test(status));
+  return isComplete ? 'no-output' : 'failed-stack';
 }
 
 function findExport(worlds: readonly World[], env: Environment, name: string): string | undefined {

@@ -79,6 +79,10 @@ export function createConsequenceTest(
     const texts = [finding.title, ...finding.evidence.map(({ text }) => text)].join(' ');
     if (placeholders.some((value) => texts.includes(value))) return true;
     const { code, stackName, logicalId, severity, facts } = finding;
+    // A failed update has no cleanup, and the old tasks that it leaves would block one.
+    const isCleanup =
+      code === 'DELETE-FAILED' && finding.evidence.some(({ source }) => source === 'stack-event');
+    if (isCleanup && nodes.some(hasFailed)) return true;
     const subject = nodes.find(
       (node) => node.stack.stackName === stackName && node.logicalId === logicalId,
     );

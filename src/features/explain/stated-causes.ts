@@ -53,8 +53,10 @@ export function addStatedCause(
     ({ isRecorded }) => isOpen && !isSuccess && !(isRecorded && errors.length === 0),
   );
   const readsCrash = !hasLog && (isOpen || errors.every(({ code }) => EFFECTS.includes(code)));
-  const final =
-    !message && readsCrash && symptom && showsExit(symptom) ? quoteFinalError(output) : [];
+  // A message that reports only the outcome, such as that of the circuit breaker, leaves the cause open.
+  const mayExit =
+    symptom && (showsExit(symptom) || (isOpen && symptom.code === 'SERVICE-NOT-STABLE'));
+  const final = !message && readsCrash && mayExit ? quoteFinalError(output) : [];
   // A program that ends with one error has survived those long before it.
   const recent = final.length > 0 ? selectFinalLines(output) : output;
   const known =

@@ -70,3 +70,4 @@ export {
 } from './dockerignore.ts';
 export { runsStockServer } from './listener.ts';
 export { isSampleImage } from './replacements.ts';
+export { splitCommandLine } from './start-faults.ts';

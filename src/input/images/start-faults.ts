@@ -65,6 +65,20 @@ function isCommonProgram(word: string): boolean {
   return [...interpreters, ...launchers].includes(toProgramName(word));
 }
 
+/** Returns the items that run a command line, which is followed by `rest`, as a shell would. */
+export function splitCommandLine(
+  line: string,
+  rest: readonly string[],
+): { readonly words: string[]; readonly needsShell: boolean } {
+  const { commands, isLinear } = parseScript(line, () => null);
+  const { words = [] } = commands[0] ?? {};
+  const needsShell = !isLinear || commands.length !== 1 || /[$<>]|^\w+=/.test(line);
+  return {
+    words: needsShell ? ['sh', '-c', [line, ...rest].join(' ')] : [...words, ...rest],
+    needsShell,
+  };
+}
+
 /** Without a shell, a whole command line in one item is taken as a file name. */
 function checkUnsplitCommand(container: ProfiledContainer): StartFault | undefined {
   const { entrypoint, args = [], launcher } = getCommandLine(container);
@@ -86,10 +100,7 @@ function checkUnsplitCommand(container: ProfiledContainer): StartFault | undefin
   if (!isDirect && !isPassed && !isSuspect) return undefined;
   const member = inEntrypoint ? 'EntryPoint' : 'Command';
   const isOwn = (inEntrypoint ? container.entryPoint : container.command).length > 0;
-  const { commands, isLinear } = parseScript(line, () => null);
-  const { words = [] } = commands[0] ?? {};
-  const needsShell = !isLinear || commands.length !== 1 || /[$<>]|^\w+=/.test(line);
-  const value = needsShell ? ['sh', '-c', [line, ...rest].join(' ')] : [...words, ...rest];
+  const { words: value, needsShell } = splitCommandLine(line, rest);
   const summary = needsShell
     ? `Run ${member} with sh -c`
     : `Split ${member} into one item per argument`;

@@ -136,8 +136,10 @@ export interface TemplateLookups {
   listExports?(): readonly string[];
   listSsmParameters?(): readonly string[];
   listStackOutputs?(output: StackOutputReference): readonly string[];
-  /** Looks up an output of another stack, whether or not it is exported. */
-  stackOutput(output: StackOutputReference): { readonly value: string } | 'no-stack' | 'no-output';
+  /** Looks up an output of another stack, whether or not it is exported. A stack that failed can still get it. */
+  stackOutput(
+    output: StackOutputReference,
+  ): { readonly value: string } | 'no-stack' | 'no-output' | 'failed-stack';
   /** Lists the region's Availability Zones that have a default subnet, in order. */
   availabilityZones(region: string): readonly string[];
   /** Lists attribute names (dotted if nested), or returns undefined if any name is valid. */

@@ -52,7 +52,9 @@ test('a fix that fails with the exports of another stack is not offered', async 
 });
 
 test('a fix that works with the exports of another stack is offered', async (t) => {
-  assert.deepEqual(await listFixes(t, INTERNET_ROUTE), ['Assign a public IP to each task']);
+  assert.deepEqual(await listFixes(t, INTERNET_ROUTE), [
+    'Assign a public IP to each task, which helps in a public subnet',
+  ]);
 });
 
 test('a parameter that is declared under Resources gets a hint to move it', async (t) => {

@@ -134,7 +134,9 @@ function describeFacts(
   // A denial is the same for every resource to which one policy of one role denies one action.
   const isDenial = kind === 'permission' && title !== undefined && at !== null;
   const key = isDenial ? JSON.stringify([title, hint, at, statement]) : failure.sharedCause;
-  if (key === undefined) return {};
+  const { missingKey } = failure;
+  const own = missingKey === undefined ? undefined : { missingKey };
+  if (key === undefined) return own ? { facts: own } : {};
   const sharedCause = {
     key,
     effect: failure.use ?? (container ? `container ${container}` : 'the tasks'),
@@ -144,7 +146,7 @@ function describeFacts(
     facts: {
       sharedCause,
       ...(isEmptySecret && { isEmptySecret }),
-      ...(failure.missingKey !== undefined && { missingKey: failure.missingKey }),
+      ...own,
       ...(isCreationOnly && { creationFault: 'contents' }),
     },
   };

@@ -7,6 +7,7 @@ import {
   type TaskView,
 } from '../../../base/events/index.ts';
 import type { FixCandidate } from '../../../base/findings/index.ts';
+import { splitCommandLine } from '../../../input/images/index.ts';
 import { diagnosePullFailure } from './pulls.ts';
 import {
   type ContainerSnapshot,
@@ -72,10 +73,15 @@ function diagnoseMissingProgram(
   const { EntryPoint: entryPoint, Command: command } = containerDef?.properties ?? {};
   const member = Array.isArray(entryPoint) && entryPoint.length > 0 ? 'EntryPoint' : 'Command';
   const given = member === 'EntryPoint' ? entryPoint : command;
-  const words = splitShellWords(program);
-  const isOneLine = words.length > 1 && Array.isArray(given);
+  const { words, needsShell } = splitCommandLine(
+    program,
+    Array.isArray(given) ? given.slice(1).map(String) : [],
+  );
+  const isOneLine = /\S\s+\S/.test(program) && Array.isArray(given);
   const { resource, path } = locateContainer(service, name, member);
-  const summary = `Split ${member} into one item per argument`;
+  const summary = needsShell
+    ? `Run ${member} with sh -c`
+    : `Split ${member} into one item per argument`;
   return {
     code: 'PROGRAM-MISSING',
     key: program,
@@ -85,16 +91,8 @@ function diagnoseMissingProgram(
     hint: isOneLine
       ? `Each item of ${member} is one argument. Split the command into ${JSON.stringify(words)}.`
       : `Start ${member} with a program that exists in the image.`,
-    remedies: isOneLine
-      ? [createPropertyFix(resource, path, [...words, ...given.slice(1)], summary)]
-      : [],
+    remedies: isOneLine ? [createPropertyFix(resource, path, [...words], summary)] : [],
   };
-}
-
-function splitShellWords(line: string): string[] {
-  return [...line.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)].map(
-    ([, double, single, plain]) => double ?? single ?? plain ?? '',
-  );
 }
 
 /** Explains a host port conflict, whether detected at placement or at startup. */

@@ -87,7 +87,14 @@ function assignPublicIp(service: ResourceSnapshot): readonly FixCandidate[] {
   const isSet = getAtPath(service.properties, path) === 'ENABLED';
   return isSet
     ? []
-    : [createPropertyFix(service, path, 'ENABLED', 'Assign a public IP to each task')];
+    : [
+        createPropertyFix(
+          service,
+          path,
+          'ENABLED',
+          'Assign a public IP to each task, which helps in a public subnet',
+        ),
+      ];
 }
 
 /** Handles an expected region, SSM parameter ARN, or physical ID with an optional suffix. */

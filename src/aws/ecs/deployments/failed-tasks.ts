@@ -22,6 +22,9 @@ import { isCleaningUp, isMaintained } from './lifecycle.ts';
 
 /** Longer than a task usually takes to stop. */
 const CONCLUSIVE_DELAY_MS = MINUTE_MS;
+/** A higher code comes from a shell or a signal. */
+const MAX_PROGRAM_EXIT_CODE = 125;
+
 /** Assumed, from one recording in which the circuit breaker tripped after 46 minutes. */
 const PLACEMENT_ATTEMPT_MS = 15 * MINUTE_MS;
 
@@ -168,7 +171,12 @@ function extendFailureStreak(
   const { containerDefinitions: containers } = getTaskDefinition(state, revision.taskDefinition);
   const { activeMax: maxConcurrent } = computeTaskBounds(desiredCount, configuration);
   const repeats = runtime.isOutcomeRepeatable({ owner: arn, containers, maxConcurrent });
-  const cause = toStopCauseKey(toTaskView(task, env));
+  const view = toTaskView(task, env);
+  // The code with which a program reports one error can depend on which of its processes ends first.
+  const exits = view.containers.map((one) =>
+    one.exitCode && one.exitCode <= MAX_PROGRAM_EXIT_CODE ? { ...one, exitCode: 1 } : one,
+  );
+  const cause = toStopCauseKey({ ...view, containers: exits });
   const { count, rounds, roundAtMs } = before.cause === cause ? before : NO_FAILURES;
   const isNewRound = roundAtMs === null || task.createdAtMs >= roundAtMs;
   const round = isNewRound ? { rounds: rounds + 1, roundAtMs: nowMs } : { rounds, roundAtMs };

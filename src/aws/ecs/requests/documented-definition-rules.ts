@@ -60,6 +60,7 @@ export function findForbiddenDefinitionSettings(request: JsonObject): readonly E
         ...checkImage(container, at),
         ...checkLimits(container, at),
         ...checkPorts(container, at),
+        ...checkLogDriver(request, container, at),
         ...(isWindows(request) ? [] : checkWorkingDirectory(container, at)),
       ];
     }),
@@ -208,6 +209,24 @@ function checkUniqueContainers(containers: readonly JsonObject[]): readonly EcsR
       hint: 'A task can have only one such container. Remove the others.',
     };
   });
+}
+
+const MANAGED_INSTANCES_DRIVERS = ['awslogs', 'splunk', 'awsfirelens', 'json-file'];
+
+function checkLogDriver(
+  request: JsonObject,
+  container: JsonObject,
+  at: Path,
+): readonly EcsRequestError[] {
+  const driver = asResolvedString(getMember(container['logConfiguration'], 'logDriver'));
+  return errorIf(
+    driver !== undefined &&
+      !MANAGED_INSTANCES_DRIVERS.includes(driver) &&
+      asStringList(request['requiresCompatibilities']).includes('MANAGED_INSTANCES'),
+    `A task for Managed Instances uses the ${driver} log driver`,
+    [...at, 'logConfiguration', 'logDriver'],
+    `The API reference lists only these: ${MANAGED_INSTANCES_DRIVERS.join(', ')}.`,
+  );
 }
 
 function checkNetworkMode(request: JsonObject): readonly EcsRequestError[] {

@@ -47,10 +47,12 @@ function checkStrategy({
 
 function checkEarlySuccess({
   deploymentConfiguration: settings,
+  schedulingStrategy,
 }: JsonObject): readonly EcsRequestError[] {
   const criteria = getMember(settings, 'earlySuccessCriteria');
   const percent = toKnownNumber(getMember(criteria, 'healthyPercent')) ?? 100;
-  const minimum = toKnownNumber(getMember(settings, 'minimumHealthyPercent')) ?? 0;
+  const stated = getMember(settings, 'minimumHealthyPercent');
+  const minimum = toKnownNumber(stated ?? (schedulingStrategy === 'DAEMON' ? 0 : 100)) ?? 0;
   if (String(getMember(criteria, 'enable')) !== 'true') return [];
   const at = ['deploymentConfiguration', 'earlySuccessCriteria'];
   const strategy = asResolvedString(getMember(settings, 'strategy')) ?? 'ROLLING';

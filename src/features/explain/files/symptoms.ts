@@ -163,7 +163,9 @@ function listOutput({ evidence }: Finding): readonly string[] {
 export function readDetails(finding: Finding, messages: readonly string[] = []): Details {
   const code = toSymptomCode(finding);
   // The title of a closed port comes from the template, also in a finding about the evidence.
-  const text = [...messages, joinEvidence(finding), finding.title].join('\n');
+  const key = finding.facts?.missingKey;
+  const stated = key === undefined ? [] : [`json key ${key}`];
+  const text = [...stated, ...messages, joinEvidence(finding), finding.title].join('\n');
   const omitted = [
     code !== 'TASK-LACKS' && 'missing',
     code !== 'IMAGE-NOT-PULLED' && 'pull',

@@ -46,8 +46,9 @@ export interface SetupContainer {
   readonly values: ReadonlyMap<string, string>;
 }
 
-/** What people put in a secret that they fill in later. */
-const FILLER = /^(|.*(placeholder|change.?me|replace.?me|fill.?me|to.?be.?set|todo|dummy).*)$/is;
+/** What people put in a secret that they fill in later. An ARN or a name can contain such a word. */
+const FILLER =
+  /^(?!arn:)(|.*(placeholder|change.?me|replace.?me|fill.?me|to.?be.?set|dummy).*|\W*todo([:\s].*|\W*))$/is;
 
 /** Lists those of the services, and then those of the task definitions that nothing runs. */
 export function listSetupContainers(

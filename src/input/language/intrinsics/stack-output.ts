@@ -42,7 +42,8 @@ export function evaluateStackOutput(
     report.assumptions.push(`Stack output ${maskNoEcho(name)} exists`);
     return markTokensDerived(name); // the name is hidden, so the value is unknown too
   }
-  if (inputs.invent) return createCrossStackPlaceholder('output', name, flattenPath(at), scope);
+  if (inputs.invent && found !== 'no-output')
+    return createCrossStackPlaceholder('output', name, flattenPath(at), scope);
   const { stackName, outputName } = output;
   const instruction = `Correct the reference, or first deploy ${stackName} with this output.`;
   const outputs = lookups.listStackOutputs?.(output) ?? [];

@@ -22,12 +22,16 @@ const AWS_TYPES: ReadonlySet<string> = new Set([
   'AWS::Route53::HostedZone::Id',
 ]);
 
-/** Returns undefined for an unknown type. Accepts `List <…>`, as in AWS's documentation. */
+/**
+ * Returns undefined for an unknown type. Accepts `List <…>`, as in AWS's documentation. CloudFormation
+ * accepts any type inside `Value<>` or `List<>`, except a list of `Value<>` (cfn-lint, rule E2002).
+ */
 export function parseParameterType(type: string): ParameterKind | undefined {
   const valueType = /^AWS::SSM::Parameter::Value<(.+)>$/.exec(type)?.[1]?.trim();
   if (valueType !== undefined) {
-    const kind = parseValueType(valueType);
-    return kind === undefined || kind.element === 'Number' ? undefined : { ...kind, fromSsm: true };
+    const { element, list } = parseValueType(valueType) ?? STRING_KIND;
+    // The value that is given is the name of a parameter, and so no number.
+    return { element: element === 'Number' ? 'String' : element, list, fromSsm: true };
   }
   if (type === 'AWS::SSM::Parameter::Name') return { element: type, list: false, fromSsm: false };
   return parseValueType(type);
@@ -38,8 +42,9 @@ function parseValueType(type: string): ParameterKind | undefined {
   const inner = /^List\s*<(.+)>$/.exec(type)?.[1]?.trim();
   const element = inner ?? type;
   const isKnown = element === 'String' || element === 'Number' || AWS_TYPES.has(element);
-  if (!isKnown || inner === 'AWS::EC2::KeyPair::KeyName') return undefined;
-  return { element, list: inner !== undefined, fromSsm: false };
+  if (isKnown) return { element, list: inner !== undefined, fromSsm: false };
+  const isList = inner !== undefined && !inner.startsWith('AWS::SSM::Parameter::Value');
+  return isList ? { ...STRING_KIND, list: true } : undefined;
 }
 
 /** Whether the value must identify an existing resource (CloudFormation rule P11). */

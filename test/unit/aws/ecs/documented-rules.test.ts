@@ -169,11 +169,16 @@ test('early success criteria need a rolling deployment, both settings and the mi
       sourceServiceRevisionCleanup: 'DEFERRED',
       ...criteria,
     };
-    const request = { deploymentConfiguration: { earlySuccessCriteria, ...settings } };
+    const request = {
+      deploymentConfiguration: { earlySuccessCriteria, minimumHealthyPercent: 50, ...settings },
+    };
     return findForbiddenServiceSettings(request, undefined).map(({ path }) => path.at(-1));
   };
   assert.deepEqual(check({}, { minimumHealthyPercent: 50 }), []);
   assert.deepEqual(check({}, { minimumHealthyPercent: 75 }), ['healthyPercent']);
+  // The default is 100.
+  assert.deepEqual(check({}, { minimumHealthyPercent: null }), ['healthyPercent']);
+  assert.deepEqual(check({ healthyPercent: 100 }, { minimumHealthyPercent: null }), []);
   assert.deepEqual(check({}, { strategy: 'BLUE_GREEN' }), ['enable']);
   assert.deepEqual(check({ enable: false }, { strategy: 'BLUE_GREEN' }), []);
   assert.deepEqual(check({ sourceServiceRevisionCleanup: null }), ['earlySuccessCriteria']);
@@ -234,3 +239,14 @@ for (const [name, request, path, service] of FEATURES) {
     assert.deepEqual(toPaths(warnings), path ? [path] : []);
   });
 }
+
+test('Managed Instances support only some log drivers', () => {
+  const check = (logDriver: string, request = {}) =>
+    findForbiddenDefinitionSettings({
+      ...request,
+      networkMode: 'awsvpc',
+      containerDefinitions: [{ name: 'app', logConfiguration: { logDriver } }],
+    }).map(({ path }) => path.at(-1));
+  assert.deepEqual(check('fluentd', MANAGED), ['logDriver']);
+  assert.deepEqual([check('json-file', MANAGED), check('fluentd')], [[], []]);
+});

@@ -109,3 +109,17 @@ test('a summary keeps to its limit and includes the error lines', () => {
   });
   fc.assert(property, { seed: 1 });
 });
+
+test('the subject of an error is kept, however long the trace that follows it', () => {
+  fc.assert(
+    fc.property(fc.nat(200), fc.integer({ min: 5, max: 40 }), (frames, limit) => {
+      const lines = [
+        'ConfigError: these settings are missing:',
+        'mail_key',
+        ...Array.from({ length: frames }, (_, line) => `  File "run.py", line ${line}, in run`),
+      ];
+      assert(truncateOutput(lines, limit).includes('mail_key'));
+    }),
+    { seed: 1 },
+  );
+});
