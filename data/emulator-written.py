@@ -24,7 +24,9 @@ deployed: set[tuple[str, str]] = set()
 
 
 def note_deployed(request: Record) -> None:
-    deployed.add((request.get("SecretId", request.get("Name", "")), request.get("SecretString", request.get("Value", ""))))
+    name = request.get("SecretId", request.get("Name", ""))
+    value = request.get("SecretString", request.get("Value", ""))
+    deployed.add((str(name), str(value)))
 
 
 def note_private(request: Record) -> Record:

@@ -52,7 +52,7 @@ export {
   type ObservedWait,
 } from './operation.ts';
 export { type Paste, readPaste } from './paste.ts';
-export { findPrintedCause, quoteFinalError, type StatedCause } from './paste-cause.ts';
+export { findPrintedCause, quoteFinalError, type StatedCause, showsCrash } from './paste-cause.ts';
 export { inferPreconditionFailures, type ServiceResources } from './precondition-failures.ts';
 export {
   listNamedResources,

@@ -118,10 +118,17 @@ export function findPrintedCause(output: readonly string[]): StatedCause | undef
   return { code, title, hint, quote: toQuote(line, pattern) };
 }
 
+/** Whether a runtime reports that it ends its program. */
+export function showsCrash(output: readonly string[]): boolean {
+  return output.some((line) => CRASH.test(line));
+}
+
 /** Quotes the error that ends the output of a container, whether or not the catalog knows it. */
 export function quoteFinalError(output: readonly string[]): readonly string[] {
   const lines = omitSurvivedLines(
-    output.slice(output.findLastIndex((line) => SERVED.test(line)) + 1),
+    output
+      .slice(output.findLastIndex((line) => SERVED.test(line)) + 1)
+      .filter((line) => !line.includes('Process completed with exit code')),
   );
   return findFinalError(lines).map((line) => toQuote(line, /fatal|error/i));
 }

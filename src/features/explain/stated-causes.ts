@@ -7,6 +7,7 @@ import {
   type Observation,
   quoteFinalError,
   type StatedCause,
+  showsCrash,
 } from '../../analysis/evidence/index.ts';
 import { omitUndefined } from '../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
@@ -54,8 +55,10 @@ export function addStatedCause(
   );
   const readsCrash = !hasLog && (isOpen || errors.every(({ code }) => EFFECTS.includes(code)));
   // A message that reports only the outcome, such as that of the circuit breaker, leaves the cause open.
+  // A mere error beside it can be that of the deployment tool.
   const mayExit =
-    symptom && (showsExit(symptom) || (isOpen && symptom.code === 'SERVICE-NOT-STABLE'));
+    symptom &&
+    (showsExit(symptom) || (isOpen && symptom.code === 'SERVICE-NOT-STABLE' && showsCrash(output)));
   const final = !message && readsCrash && mayExit ? quoteFinalError(output) : [];
   // A program that ends with one error has survived those long before it.
   const recent = final.length > 0 ? selectFinalLines(output) : output;

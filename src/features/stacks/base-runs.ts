@@ -72,7 +72,7 @@ export interface Versions {
   /** Options that apply to the base only. */
   readonly baseOptions?: Partial<ResolvedDeploy>;
   /** Receives the deployed base. Returns an outcome if the update must not be tried. */
-  reviewBase?(deployed: Outcome): Outcome | undefined;
+  reviewBase?(deployed: Outcome, unstarted: readonly string[]): Outcome | undefined;
   readonly assumptions: readonly string[];
   /** Updates with the same owner share their simulations of a base, whose files must not change meanwhile. */
   readonly cacheOwner?: object;

@@ -1,10 +1,12 @@
 // Deploys as many stacks of a base as are valid.
 
+import { isContainerServiceType } from '../../base/common/index.ts';
 import { type InvalidBase, listInvalidStacks } from '../../deploy/pipeline/base-failure.ts';
 import { isListedDependency } from '../../deploy/planning/parameter-sources.ts';
 import type { Outcome } from '../../deploy/requests/index.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
+import type { World } from '../../runtime/world/index.ts';
 
 type Stacks = readonly StackTarget[];
 
@@ -43,6 +45,17 @@ export async function deployBase(
   const fresh = createWorkspace({ clock: workspace.clock });
   const next = { workspace: fresh, stacks: revise(stacks, stackNames), invalid: known };
   return deployBase(next, deploy, revise);
+}
+
+/** Describes each service that a base is only taken to have, so that it runs no task. */
+export function listUnstartedServices({ engine, base }: World): readonly string[] {
+  return Object.values(engine.stacks).flatMap(({ stackId, resources }) =>
+    Object.values(resources).flatMap(({ logicalId, type }) => {
+      const assumed = base?.resources[`${stackId} ${logicalId}`];
+      const isUnstarted = assumed?.isAbsent && isContainerServiceType(type);
+      return isUnstarted ? `${assumed.label} does not start: ${assumed.message}` : [];
+    }),
+  );
 }
 
 export function listNames(stacks: readonly { readonly stackName: string }[]): readonly string[] {

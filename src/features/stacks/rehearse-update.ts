@@ -38,25 +38,30 @@ export async function rehearseUpdate(
   };
   const hasFailedUse = (): boolean =>
     use !== undefined && !['passed', 'skipped'].includes(use.status);
-  const reviewBase = (deployed: Outcome): Outcome | undefined => {
+  const reasons: string[] = [];
+  const reviewBase: BaseHooks['reviewBase'] = (deployed, unstarted) => {
+    reasons.push(...unstarted);
     if (use && hasFailedUse()) return reportFailedUse(deployed, use, target);
     // The command runs only if every service answers.
-    return use?.status === 'passed' ? undefined : buildBaseFailure(deployed, target);
+    const isUnused = beforeUpdate !== undefined && use?.status !== 'passed';
+    return isUnused || unstarted.length > 0 ? buildBaseFailure(deployed, target) : undefined;
   };
-  const hooks =
-    beforeUpdate === undefined ? {} : { baseOptions: { test: beforeUpdate, onTested }, reviewBase };
+  const isRehearsal =
+    usesContainers(request) && (beforeUpdate !== undefined || baseCheckout?.revision !== undefined);
+  const hooks = {
+    ...(isRehearsal && { reviewBase }),
+    ...(beforeUpdate !== undefined && { baseOptions: { test: beforeUpdate, onTested } }),
+  };
   const updated = await update(request, hooks);
   const { result, interrupted } = updated;
   const isTried = result.base?.deployed !== false || result.base.createdInstead;
   if (isTried || interrupted || hasFailedUse() || !usesContainers(request)) return updated;
   if (result.diagnosis.some(({ code }) => code.startsWith('ENGINE-'))) return updated;
-  const isRehearsal = beforeUpdate !== undefined || baseCheckout?.revision !== undefined;
   if (!isRehearsal && baseCheckout !== undefined) return updated;
   request.note?.('The base did not deploy, so the change is created instead');
   const created = await create(alone);
   const errors = result.diagnosis.filter(({ code }) => code !== 'BASE-FAILED');
-  const skipped = use?.reason === undefined ? [] : [`The command of --before-update ${use.reason}`];
-  const reasons = [...errors.map(({ title }) => title), ...skipped];
+  reasons.push(...errors.map(({ title }) => title));
   // Only a change that works shows that the shared files are not the cause.
   if (baseCheckout === undefined && created.result.verdict !== 'stable')
     return markCreated(created, target, [SHARED_FILES]);

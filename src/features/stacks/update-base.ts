@@ -8,6 +8,7 @@ import {
 } from '../../deploy/pipeline/base-failure.ts';
 import { type BaseRun, listBaseNotes, markResult } from '../../deploy/pipeline/new-findings.ts';
 import { type Outcome, omitProgress, type ResolvedDeploy } from '../../deploy/requests/index.ts';
+import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
 import { applyFailurePolicy, isUpdateCost } from '../../output/result/index.ts';
@@ -22,7 +23,7 @@ import {
   usesContainers,
   type Versions,
 } from './base-runs.ts';
-import { type BaseAccount, listNames, omitInvalid } from './deploy-base.ts';
+import { type BaseAccount, listNames, listUnstartedServices, omitInvalid } from './deploy-base.ts';
 import { deployEachStack, joinResults, omitStacks } from './deploy-each-stack.ts';
 import { fitRevisions } from './deploy-placeholders.ts';
 import { settleOpenDifferences } from './open-differences.ts';
@@ -130,7 +131,11 @@ async function deployValidBase(
   if (outcome?.interrupted) return stop(outcome.result, [], true);
   const failure = invalid.at(-1);
   if (failure && (needsValid || !mayCreate)) return stop(failure.result, invalid);
-  const refusal = outcome && comparison.reviewBase?.(outcome);
+  if (outcome === undefined || comparison.reviewBase === undefined) return account;
+  const unstarted = await runTransaction(account.workspace, request, 'deploy', async ({ worlds }) =>
+    worlds.flatMap(listUnstartedServices),
+  );
+  const refusal = comparison.reviewBase(outcome, unstarted);
   return refusal ? { outcome: refusal, invalid } : account;
 }
 

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { predictsMessage } from '../../../src/features/explain/files/symptoms.ts';
 import { splitCommandLine } from '../../../src/input/images/index.ts';
 import { createTempDir, overcastJson } from '../../support/command.ts';
 import { writeFiles } from '../check/sample-project.ts';
@@ -69,10 +70,7 @@ test('a pasted exit code of 0 counts, unless another container has another code'
 test('the error that ends a log outranks the message of the circuit breaker', async (t) => {
   const outcome =
     'Web CREATE_FAILED Resource handler returned message: "Error occurred during operation \'ECS Deployment Circuit Breaker was triggered\'."\n\n';
-  assert.equal(
-    await explain(t, `${outcome}RangeError: the pool has no size\n`),
-    'CONTAINER-EXITED',
-  );
+  assert.equal(await explain(t, `${outcome}panic: the pool has no size\n`), 'CONTAINER-EXITED');
   assert.equal(await explain(t, `${outcome}Listening on 8080\n`), 'SERVICE-NOT-STABLE');
 });
 
@@ -88,4 +86,17 @@ test('a command line is split as a shell splits it', () => {
     '-c',
     'migrate && serve',
   ]);
+});
+
+test('a predicted message confirms a missing key of a secret only if AWS names that key', () => {
+  const toFinding = (key: string, severity: string) => ({
+    code: 'TASK-LACKS',
+    severity,
+    title: '',
+    hint: 'ECS reports "did not contain json key".',
+    evidence: [{ source: 'task', text: `retrieved secret did not contain json key ${key}` }],
+  });
+  const confirms = (key: string) =>
+    predictsMessage(toFinding('url', 'warning'), toFinding(key, 'error'));
+  assert.deepEqual([confirms('url'), confirms('token')], [true, false]);
 });

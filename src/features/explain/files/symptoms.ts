@@ -79,7 +79,7 @@ const DETAILS = {
   exitCode: /exit code (\d+)/,
   shortage:
     /(?:insufficient |RESOURCE:|already using a |missing an )(memory|cpu|gpu|eni|port|attribute)/i,
-  jsonKey: /json key ([\w.-]*\w)/,
+  jsonKey: /(?:json|has no) key ([\w.-]*\w)/,
   program: /exec: \\?"([^"\\]+)/,
   missing: /(log group|secret|parameter)(?!s or registry)/i,
   pull: /(not found|toomanyrequests|no space left)/,
@@ -163,9 +163,7 @@ function listOutput({ evidence }: Finding): readonly string[] {
 export function readDetails(finding: Finding, messages: readonly string[] = []): Details {
   const code = toSymptomCode(finding);
   // The title of a closed port comes from the template, also in a finding about the evidence.
-  const key = finding.facts?.missingKey;
-  const stated = key === undefined ? [] : [`json key ${key}`];
-  const text = [...stated, ...messages, joinEvidence(finding), finding.title].join('\n');
+  const text = [...messages, joinEvidence(finding), finding.title].join('\n');
   const omitted = [
     code !== 'TASK-LACKS' && 'missing',
     code !== 'IMAGE-NOT-PULLED' && 'pull',
@@ -306,6 +304,9 @@ export function compareRejection(
 /** Whether a warning says in which words AWS will fail, and a finding of the evidence has those words. */
 export function predictsMessage(fault: Finding, observed: Finding): boolean {
   if (isErrorFinding(fault)) return false;
+  // The words can be the same for another key of a secret.
+  const [key, named] = [fault, observed].map((one) => readDetails(one).jsonKey);
+  if (named !== undefined && key !== named) return false;
   const reported = joinEvidence(observed).toLowerCase();
   const quoted = [...(fault.hint ?? '').matchAll(/"([^"]+)"/g)].map(([, text = '']) => text);
   return [fault.message ?? '', ...quoted]

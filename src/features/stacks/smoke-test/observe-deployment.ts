@@ -2,18 +2,11 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SECOND_MS, summarizeOutput } from '../../../base/common/index.ts';
-import { isFailedTask } from '../../../base/events/index.ts';
 import { compareServices } from '../../../deploy/containers/outdated-services.ts';
 import type { StackWaiter } from '../../../deploy/containers/stack-waiter.ts';
 import type { DeployedStack } from '../../../deploy/execution/deploy-stacks.ts';
 import type { OperationRunner } from '../../../deploy/execution/run-operation.ts';
 import { isAborted } from '../../../deploy/execution/run-operation.ts';
-import {
-  findActiveService,
-  findServiceTask,
-  listStackServices,
-  type StackService,
-} from '../../../deploy/outcomes/stack-services.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import { isBase } from '../../../deploy/requests/purpose.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
@@ -24,6 +17,7 @@ import { isRealTime, requireBackend } from '../../../runtime/backends/backends.t
 import { maskContainerOutput } from '../../../runtime/backends/containers/saved-output.ts';
 import { isPassedCheck } from '../../../runtime/containers/task-plan.ts';
 import type { World } from '../../../runtime/world/index.ts';
+import { listUnstartedServices } from '../deploy-base.ts';
 import { awaitListeners } from './await-listeners.ts';
 import { listDatabaseVariables } from './database-urls.ts';
 import { executeTest } from './execute-test.ts';
@@ -101,12 +95,8 @@ async function runSmokeTest(
     .flatMap((one) => compareServices(one.world, one.stack, known))
     .find(({ changes }) => changes.length > 0);
   if (outdated) return skipTest(`${outdated.logicalId} does not run its new version`);
-  const skipIfDown = (): TestResult | undefined => {
-    const down = isBase(request) ? findDownService(stacks) : undefined;
-    return down && skipTest(`${down.logicalId} does not start`);
-  };
-  const skipped = skipIfDown();
-  if (skipped) return skipped;
+  const [down] = isBase(request) ? listUnstartedServices(world) : [];
+  if (down) return skipTest(down);
   const inputs = collectTestInputs(stacks, listDatabaseVariables(world, tx.worlds, known));
   const { withheld } = inputs;
   const mask = (lines: readonly string[]): readonly string[] =>
@@ -122,14 +112,12 @@ async function runSmokeTest(
     const startedAtMs = Date.now();
     const endWatch = watchExits(waiter, stacks, startedAtMs);
     const end = await executeTest(request, inputs, signal, {
-      onLine: (text) => request.note?.(`test | ${mask([text])}`),
+      onLine: (text) => request.note?.(`${isBase(request) ? 'command' : 'test'} | ${mask([text])}`),
       maskKnown: (text) => maskContainerOutput([text], world).join(''),
     });
     const seconds = (Date.now() - startedAtMs) / SECOND_MS;
     request.note?.(`The ${noun} ${end.reason ?? 'has ended'}`, 'detail');
     if (!signal.aborted) await sleep(AFTERMATH_MS).then(endWatch).then(flush);
-    const excused = end.status === 'passed' || signal.aborted ? undefined : skipIfDown();
-    if (excused) return excused;
     const command = typeof request.test === 'string' ? request.test : '';
     const usesUrl = /\bOVERCAST_CFN_URL\b/.test(command);
     const lacksUrl =
@@ -153,19 +141,6 @@ async function runSmokeTest(
   } finally {
     reading.abort();
   }
-}
-
-/** A base is taken as deployed even if its tasks fail. */
-function findDownService(stacks: readonly DeployedStack[]): StackService | undefined {
-  return stacks
-    .flatMap(({ world, stack }) =>
-      listStackServices(world, stack).filter((service) => {
-        const { desiredCount = 0, stopped = {} } = findActiveService(world, service) ?? {};
-        const hasFailed = Object.values(stopped).some(({ first }) => first.some(isFailedTask));
-        return desiredCount > 0 && (hasFailed || findServiceTask(world, service)?.phase !== 'up');
-      }),
-    )
-    .at(0);
 }
 
 /** Lists what can fail a test although no container is at fault. */
