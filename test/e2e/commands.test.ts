@@ -620,7 +620,7 @@ test('L50, L52: describe shows the latest StackStatusReason and LastUpdatedTime'
   assert.equal(described()['LastUpdatedTime'], undefined);
   const text = readFileSync(CRASH, 'utf8').replace('shop/app:1', 'shop/app:2');
   writeFileSync(join(folder, 'crash-loop.yml'), text);
-  overcastJson(['deploy', 'crash-loop.yml'], folder);
+  overcastJson(['deploy', 'crash-loop.yml', '--stack-name', 'crash-loop'], folder);
   assert.equal(described()['StackStatusReason'], undefined, 'UPDATE_COMPLETE has no reason');
   const updated = described()['LastUpdatedTime'];
   assert(typeof updated === 'string' && updated > String(created.stacks[0]?.startedAt));

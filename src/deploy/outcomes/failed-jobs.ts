@@ -7,8 +7,11 @@ import type { ContainerView } from '../../base/events/index.ts';
 import type { Finding, RawFinding } from '../../base/findings/index.ts';
 import { toFindingTarget } from '../../base/findings/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
-import { listEmptyDatabases } from '../../runtime/containers/index.ts';
-import { describeEmptyDatabase, isOmitted } from '../../runtime/containers/state.ts';
+import {
+  describeEmptyDatabase,
+  isOmitted,
+  listEmptyDatabases,
+} from '../../runtime/containers/state.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { getAccount } from '../../runtime/world/index.ts';
 import { toStarterName } from '../handlers/one-off-tasks.ts';

@@ -113,7 +113,7 @@ export {
   readTestServer,
   type ServerVariable,
 } from './server-variables.ts';
-export { listEmptyDatabases, listStandIns, toStandIns } from './stand-ins.ts';
+export { listStandIns, toStandIns } from './stand-ins.ts';
 export type { Crash, LocalContainer, LocalSite, MissingValue, VersionProof } from './state.ts';
 export {
   type AddressSetting,

@@ -4,9 +4,9 @@ import { listUnsetVariables, showsSymptom } from '../../base/messages/index.ts';
 import { findRejectedSetting } from './address-settings.ts';
 import { findServerLimit } from './backing/server-limits.ts';
 import { explainsOutput, isQuoted, missesWithheld, namesEmptyVariable } from './crash-evidence.ts';
-import { listEmptyDatabases, toStandIns } from './stand-ins.ts';
+import { toStandIns } from './stand-ins.ts';
 import type { ContainerExit, ContainerTask, UnavailableDependency } from './state.ts';
-import { describeEmptyDatabase } from './state.ts';
+import { describeEmptyDatabase, listEmptyDatabases } from './state.ts';
 import {
   findPrintedKey,
   listUsedStandIns,

@@ -1,13 +1,13 @@
 // Lists what a task gets here in place of what it gets on AWS.
 
 import type { ContainerDefinition } from '../../aws/task-runtime/index.ts';
-import { DATA_HOST, SERVERS } from '../../base/common/index.ts';
 import type {
   ContainerRuntimeState,
   ContainerTask,
   TaskStandIn,
   UnavailableDependency,
 } from './state.ts';
+import { listEmptyDatabases } from './state.ts';
 
 /** Lists the stand-ins of the latest task with the latest images of a service, even if it has stopped. */
 export function listStandIns(
@@ -64,15 +64,4 @@ export function toStandIns(
     if (variables.length === 0) return [{ ...common, kind }];
     return variables.map((one) => ({ ...common, kind, variable: one.name }));
   });
-}
-
-/** After a preStart command, the user has stated what a database holds. */
-export function listEmptyDatabases({ dependencies, local = {} }: ContainerTask): readonly string[] {
-  if (Object.values(local).some(({ preStart }) => preStart)) return [];
-  const configured = Object.values(local).flatMap(({ servers = [] }) =>
-    servers.flatMap(({ engine, host }) => (SERVERS[engine].kind === 'mail' ? [] : host)),
-  );
-  return (
-    dependencies?.provided.filter((host) => DATA_HOST.test(host) || configured.includes(host)) ?? []
-  );
 }

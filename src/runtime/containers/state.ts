@@ -18,10 +18,12 @@ import {
 import {
   createHeap,
   createQueue,
+  DATA_HOST,
   type DueHeap,
   type EpochMs,
   type PreStartCommand,
   type Queue,
+  SERVERS,
   type StackId,
   type TaskId,
   type TestServer,
@@ -728,4 +730,15 @@ export function isOmitted({ dependencies }: ContainerTask, container: string): b
 
 export function describeEmptyDatabase(container: string): string {
   return `Container ${container} needs a table, and its local database is empty`;
+}
+
+/** After a preStart command, the user has stated what a database holds. */
+export function listEmptyDatabases({ dependencies, local = {} }: ContainerTask): readonly string[] {
+  if (Object.values(local).some(({ preStart }) => preStart)) return [];
+  const configured = Object.values(local).flatMap(({ servers = [] }) =>
+    servers.flatMap(({ engine, host }) => (SERVERS[engine].kind === 'mail' ? [] : host)),
+  );
+  return (
+    dependencies?.provided.filter((host) => DATA_HOST.test(host) || configured.includes(host)) ?? []
+  );
 }

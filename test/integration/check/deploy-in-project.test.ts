@@ -103,7 +103,7 @@ for (const seed of listSeeds(Math.ceil(SEEDS / 25))) {
   });
 }
 
-test('without --environment, deploy takes only the images, and names the other values', (t) => {
+test('without --environment, deploy takes the images and the parameters, and names the other values', (t) => {
   const directory = writeProjectFolder(t, {
     ...FILES,
     '.git/HEAD': '',
@@ -115,19 +115,19 @@ test('without --environment, deploy takes only the images, and names the other v
   assert.equal(result.runtime.kind, 'simulation');
   assert.match(
     overcast(['deploy', 'web.yml', '--ephemeral'], join(directory, 'infra')).stderr,
-    /other values for the stack name, the Region, parameter Memory\. To use them, add --environment dev\nThat option deploys separate stacks/,
+    /other values for the stack name, the Region\. To use them, add --environment dev\nThat option deploys separate stacks.*\nStack web takes Memory/,
   );
 });
 
-test('other values name separate stacks only if the name or the place differs', (t) => {
+test('parameter values need no option, and name no separate stacks', (t) => {
   const directory = writeProjectFolder(t, {
     ...FILES,
     'overcast-cfn.yml':
       'stacks:\n  web: { template: infra/web.yml, parameters: { Memory: 1024 } }\n',
   });
   const { stderr } = overcast([...DEPLOY, '--region', 'eu-west-1'], directory);
-  assert.match(stderr, /other values for parameter Memory\. To use them, add --config/);
-  assert.doesNotMatch(stderr, /separate stacks/);
+  assert.match(stderr, /Stack web takes Memory from overcast-cfn\.yml/);
+  assert.doesNotMatch(stderr, /separate stacks|add --config/);
 });
 
 test('settings that a step prints add no advice to use another option', (t) => {

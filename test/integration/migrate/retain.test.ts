@@ -56,7 +56,7 @@ test('a stack with a local nested template is verified after the patch is deploy
     /BLOCKED: 4 reasons\n {2}not_retained: Queue \(AWS::SQS::Queue\) in stack web:/,
   );
   assert.equal(run('migrate retain app/web.yml').code, 0);
-  run('deploy retained/app/web.yml --runtime simulation');
+  run('deploy retained/app/web.yml --stack-name web --runtime simulation');
   const after = run('migrate verify-retain web --output json');
   assert.deepEqual([after.code, JSON.parse(after.stdout).status], [0, 'passed']);
   assert.equal(run('migrate verify-retain other').code, 2);

@@ -26,10 +26,7 @@ test('another template with the same file name is refused, also from its own dir
   const { code, stderr } = run('deploy template.yml --state-dir ../.overcast-cfn', 'billing');
   assert.equal(code, 2);
   assert.equal(run('deploy billing/template.yml --no-execute').code, 2);
-  assert.match(
-    stderr,
-    /remove 2 of its 2 resources[\s\S]*--stack-name billing\n.*--stack-name template\n/,
-  );
+  assert.match(stderr, /would replace it[\s\S]*--stack-name billing\n.*--stack-name template\n/);
   assert.deepEqual(
     list('resources').map(({ LogicalResourceId }) => LogicalResourceId),
     ['Orders', 'Returns'],
