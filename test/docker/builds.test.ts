@@ -84,7 +84,8 @@ describe('image builds', { concurrency: 3 }, () => {
       if (Names[0]?.endsWith('-app')) await callDaemon('DELETE', `/containers/${Id}?force=1`);
     }
     cli.write('out/web.yml', template);
-    assert.equal((await cli.run('deploy out/web.yml', { CDK_DOCKER: '/missing' })).code, 0);
+    const restored = await cli.run('deploy out/web.yml', { CDK_DOCKER: '/missing' });
+    assert.equal(restored.code, 0, restored.stderr);
     assert.equal((await cli.run('delete web')).code, 0);
   });
 

@@ -1,5 +1,7 @@
+import { dirname } from 'node:path';
 import type { Note } from '../../base/common/index.ts';
 import { reportWork } from '../../base/common/index.ts';
+import { existsSync, join } from '../../base/host/index.ts';
 import { validateBuildDirectories } from '../../deploy/containers/container-plan.ts';
 import { createStateBeforeSynthesis } from '../../deploy/containers/state-in-assets.ts';
 import { concludeChecklist } from '../../deploy/documents/checklist.ts';
@@ -161,7 +163,10 @@ async function claimStack(context: DeployContext, target: StackTarget): Promise<
   const { tx, request } = context;
   const { stack } = locateStack(tx.worlds, target);
   const isChosen = request.stackName !== undefined || target.fromAssembly;
-  if (stack && !isChosen && compareSource(tx, stack, target.template.file) === 'other')
+  // A template of an assembly is not another source than that assembly.
+  const { file } = target.template;
+  const sources = existsSync(join(dirname(file), 'manifest.json')) ? [file, dirname(file)] : [file];
+  if (stack && !isChosen && sources.every((one) => compareSource(tx, stack, one) === 'other'))
     (await import('./takeover.ts')).refuseTakeover(context, target, stack);
   const update = describeOtherSource(tx, request, target);
   if (update !== undefined) request.note?.(update);
