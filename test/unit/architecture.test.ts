@@ -230,6 +230,23 @@ test('no earlier stage of check imports conclude/', () => {
   assert.deepEqual(importers, [`${CHECK}run-check.ts`]);
 });
 
+test('only one module says what makes two findings the same', () => {
+  const comparison =
+    /\$\{(\w+\.)?code\} \$\{(\w+\.)?logicalId\}|\.code === \w+\.code &&\s+\w+\.logicalId/;
+  assert.deepEqual(listFilesWith(comparison), ['base/findings/identity.ts']);
+});
+
+test('no stage of a deployment or a check lowers a finding by itself', () => {
+  const lowering =
+    /\.\.\.(one|finding|error|fault|rest),\s+(code: .*\s+)?severity: '(warning|note)'/;
+  assert.deepEqual(
+    listFilesWith(lowering).filter((file) =>
+      /^(deploy\/pipeline|features\/(check|stacks))\//.test(file),
+    ),
+    [],
+  );
+});
+
 test('only one module says whether a finding is new', () => {
   assert.deepEqual(listFilesWith(/\bintroduced: /), ['deploy/pipeline/new-findings.ts']);
 });

@@ -65,7 +65,7 @@ export interface FindingDescription {
    * the files of their image show. With a base, it fails `check` unless it has an `excuse`.
    */
   readonly harm?: 'data-loss' | 'manual-step' | 'image';
-  /** Why the harm is not certain or not a fault, as a clause. */
+  /** Why the fault is not certain or does no harm, as a clause. */
   readonly excuse?: string;
   /** @internal The names by which a script or a README can describe the manual step. */
   readonly awaited?: readonly string[];

@@ -1,4 +1,4 @@
-// What identifies a finding. Titles and hints never do.
+// What identifies a finding. No other file compares the codes of two findings.
 
 import { isAppInput, isGuess, toValuePath } from '../common/index.ts';
 import type { DeclaredNames, Finding, RawFinding } from './finding.ts';
@@ -11,6 +11,29 @@ export function omitSuffixes(text: string): string {
   return text.replace(NAME_SUFFIX, '');
 }
 
+type Subject = Pick<Finding, 'stackName' | 'logicalId'> & { readonly code: string };
+
+interface ListedStack {
+  readonly stackName: string;
+  readonly parent: string | null;
+}
+
+/** Identifies what a finding is about within one stack: its code and its resource. */
+export function identifyInStack({ code, logicalId }: Omit<Subject, 'stackName'>): string {
+  return `${code} ${logicalId}`;
+}
+
+/**
+ * Identifies what a finding is about, in any run of any version.
+ *
+ * @param stacks - The stacks of its run. The name of a root stack has no generated part
+ */
+export function identifySubject(finding: Subject, stacks: readonly ListedStack[] = []): string {
+  const { stackName } = finding;
+  const isRoot = stacks.some((one) => one.stackName === stackName && one.parent === null);
+  return `${isRoot ? stackName : omitSuffixes(stackName)}\n${identifyInStack(finding)}`;
+}
+
 /**
  * Identifies where a problem is, whatever the values there. It compares runs of one template,
  * such as the trial of a fix or of another placeholder.
@@ -18,6 +41,12 @@ export function omitSuffixes(text: string): string {
 export function identifyProblem({ stackName, code, relation, logicalId, where }: Finding): string {
   const place = relation ?? `${logicalId} ${toValuePath(where?.path ?? [])}`;
   return `${omitSuffixes(stackName)} ${code} ${place}`;
+}
+
+/** Identifies what a reader has been told, so that an output can omit what it has already shown. */
+export function identifyStatement(finding: Subject & Pick<Finding, 'severity' | 'title'>): string {
+  const { severity, code, stackName, logicalId, title } = finding;
+  return [severity, code, stackName, logicalId, title].join(' ');
 }
 
 /** One thing that is wrong. A finding that others were merged into has several. */

@@ -2,6 +2,7 @@
 
 export type { CreationFault } from './catalog.ts';
 export { FINDING_CODES, type FindingCode, getPolicy, isFindingCode } from './catalog.ts';
+export { excuseFinding, omitFixes } from './excuses.ts';
 export {
   type Exemption,
   type ExemptionTarget,
@@ -42,7 +43,10 @@ export {
   areFaultsKnown,
   type Fault,
   formatFault,
+  identifyInStack,
   identifyProblem,
+  identifyStatement,
+  identifySubject,
   listFaults,
   mentionsWord,
   omitSuffixes,

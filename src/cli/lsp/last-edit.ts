@@ -1,6 +1,6 @@
 // Finds the edit that caused a finding by comparing two runs, which needs no base and no trial.
 
-import type { FindingResult } from '../../output/result/index.ts';
+import { identifyStatement } from '../../base/findings/index.ts';
 import { type LineEdit, listMalformedFiles, readText, type Snapshot } from './snapshot.ts';
 
 /**
@@ -13,9 +13,9 @@ export function findFaultyEdit(
   after: Snapshot,
   isInput: (path: string) => boolean,
 ): LineEdit | undefined {
-  const known = new Set(before.result?.diagnosis.map(identify));
+  const known = new Set(before.result?.diagnosis.map(identifyStatement));
   const added = (after.result?.diagnosis ?? []).filter(
-    (one) => one.severity !== 'note' && !known.has(identify(one)),
+    (one) => one.severity !== 'note' && !known.has(identifyStatement(one)),
   );
   const isMalformed = listMalformedFiles(after).length > 0;
   if (before.result === undefined || (added.length === 0 && !isMalformed)) return undefined;
@@ -27,14 +27,12 @@ export function findFaultyEdit(
   const [line, second] = next.flatMap((text, index) => (text === old[index] ? [] : index + 1));
   if (line === undefined || second !== undefined || old.length !== next.length) return undefined;
   // An edit that corrects one problem can reveal another, which it did not cause.
-  const kept = new Set(after.result?.diagnosis.map(identify));
+  const kept = new Set(after.result?.diagnosis.map(identifyStatement));
   const isRepair =
     listMalformedFiles(before).length > 0 ||
     (before.result.verdict !== 'stable' &&
-      before.result.diagnosis.some((one) => one.severity !== 'note' && !kept.has(identify(one))));
+      before.result.diagnosis.some(
+        (one) => one.severity !== 'note' && !kept.has(identifyStatement(one)),
+      ));
   return isRepair ? undefined : { path: file.path, line, earlierText: file.old, findings: added };
-}
-
-function identify({ code, severity, stackName, logicalId, title }: FindingResult): string {
-  return JSON.stringify([code, severity, stackName, logicalId, title]);
 }

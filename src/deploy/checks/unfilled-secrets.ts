@@ -31,8 +31,13 @@ const SECRET_STEP =
   'An earlier stack creates the secret. Its value must be stored before this stack is deployed.';
 
 const SECRET = 'AWS::SecretsManager::Secret';
-const PLACEHOLDER =
-  /placeholder|dummy|(change|replace|fill|set|update)[\W_]?(me|this|later|in\b)|\b(todo|tbd|manually|by hand)\b/i;
+/** The value says that it is not the real one. A word that a name can have, such as "todo", does not. */
+const PLACEHOLDER_VALUE =
+  /placeholder|^dummy|(change|replace|fill|set|update)[\W_]?(me|this|later|in)(\b|_)/i;
+const MARKER = /^(TODO|TBD)\b/;
+/** The description asks for the step. That something else is done by hand, such as a rotation, does not. */
+const ASKS_FOR_VALUE =
+  /placeholder|\b(set|fill|add|enter|populat|replac|updat|stor|provid)\w*\b[^.]*\b(manually|by hand|later|after)\b|manually (set|fill|add|enter|populat|replac|updat)/i;
 
 /** Warns about resources that work only if somebody fills in a secret of an earlier stack. */
 export function addSecretWarnings(outcome: StackOutcome): readonly Finding[] {
@@ -137,7 +142,10 @@ function describeStep(
     keys?.length === 0 ||
     SecretString === '' ||
     values.includes('') ||
-    PLACEHOLDER.test(`${stated} ${Description ?? ''}`);
+    (values.length > 0 ? values : [stated])
+      .map(String)
+      .some((one) => PLACEHOLDER_VALUE.test(one) || MARKER.test(one)) ||
+    ASKS_FOR_VALUE.test(String(Description ?? ''));
   const isFilled = world.base?.disproved.some((fault) => fault.includes(arn));
   const excuse = isFilled
     ? 'the base already depends on a value that somebody has stored in the secret'

@@ -2,6 +2,7 @@
 
 import { deriveSeed, toEnvironmentKey } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
+import { identifyInStack } from '../../base/findings/index.ts';
 import { startsWithPath } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import { listAllStacks } from '../../runtime/world/index.ts';
@@ -104,17 +105,16 @@ export function findFailureOfFix(
   { findings }: TrialOutcome,
 ): Finding | undefined {
   // A finding's key can contain IDs, and a fix can add the property at which a finding points.
-  const identify = ({ code, logicalId }: Finding) => `${code} ${logicalId}`;
-  const fixed = [attempt.finding, ...attempt.revealed].map(identify);
-  const tolerated = outcome.findings.map(identify);
+  const fixed = [attempt.finding, ...attempt.revealed].map(identifyInStack);
+  const tolerated = outcome.findings.map(identifyInStack);
   const isEdited = ({ severity, where }: Finding) =>
     severity === 'error' &&
     attempt.edits.some(({ path }) => startsWithPath(where?.path ?? [], path));
   return findings.find(
     (finding) =>
       finding.severity !== 'note' &&
-      (finding.severity === 'error' || !tolerated.includes(identify(finding))) &&
-      (fixed.includes(identify(finding)) || isEdited(finding)),
+      (finding.severity === 'error' || !tolerated.includes(identifyInStack(finding))) &&
+      (fixed.includes(identifyInStack(finding)) || isEdited(finding)),
   );
 }
 

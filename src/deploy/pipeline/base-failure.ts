@@ -1,4 +1,4 @@
-import { assignToStack } from '../../base/findings/index.ts';
+import { assignToStack, identifySubject } from '../../base/findings/index.ts';
 import {
   type FindingResult,
   findOwningStack,
@@ -12,7 +12,6 @@ import {
 } from '../../output/result/index.ts';
 import { isDeployed } from '../outcomes/stack-outcome.ts';
 import type { Outcome } from '../requests/index.ts';
-import { identifySubject } from './finding-identity.ts';
 import { type BaseRun, markAge } from './new-findings.ts';
 
 /** Why some stacks of a base cannot be updated. */

@@ -1,6 +1,11 @@
 // Says whether two versions of a project have the same fault.
 
-import { type Fault, formatFault, omitSuffixes } from '../../base/findings/index.ts';
+import {
+  type Fault,
+  formatFault,
+  identifySubject,
+  omitSuffixes,
+} from '../../base/findings/index.ts';
 import { listSpellings } from '../../base/host/index.ts';
 import { type FindingResult, getFaults, type ResultDocument } from '../../output/result/index.ts';
 
@@ -15,15 +20,6 @@ const GENERATED_ID = /\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b|\b[0-9a-f]{1
 const ASSET_HASH = /\b[0-9a-f]{64}\b/g;
 /** As in the message of a parser. */
 const POSITION = /\b(line|column) \d+/g;
-
-/** The name of a nested stack has a generated part. */
-export function identifySubject(
-  { code, stackName, logicalId }: Pick<FindingResult, 'code' | 'stackName' | 'logicalId'>,
-  stacks: ResultDocument['stacks'],
-): string {
-  const isRoot = stacks.some((one) => one.stackName === stackName && one.parent === null);
-  return JSON.stringify([code, isRoot ? stackName : omitSuffixes(stackName), logicalId]);
-}
 
 /**
  * Lists the faults of a run, without what differs between two runs of one version.

@@ -1,11 +1,11 @@
 // Tells the findings that a change introduces from those that its base already has.
 
 import { basename } from 'node:path';
+import { identifySubject } from '../../base/findings/index.ts';
 import { existsSync, readFileSync } from '../../base/host/index.ts';
 import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
 import {
   type FoundFault,
-  identifySubject,
   isPartOfFault,
   isSameFault,
   listFoundFaults,

@@ -1,5 +1,10 @@
 import { getMember, isObject, toArray, toStrings } from '../../base/common/index.ts';
-import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
+import {
+  excuseFinding,
+  type Finding,
+  isErrorFinding,
+  omitFixes,
+} from '../../base/findings/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import {
   findOwningStack,
@@ -67,11 +72,10 @@ function doubtCreations(
   });
 }
 
-function doubt({ fix, suggestedFix, cdkFix, remedies, ...error }: Finding, stack: string): Finding {
+function doubt(error: Finding, stack: string): Finding {
   return {
-    ...error,
+    ...excuseFinding(omitFixes(error), 'unread-stack'),
     code: 'VALUE-INVENTED',
-    severity: 'warning',
     title: `Stack ${stack} fails as a new stack, but its deployed version could not be read`,
     evidence: [{ source: 'inference', atMs: null, text: error.title }, ...error.evidence],
     hint: 'Grant the read-only policy in docs/reference/account.md and run --from-aws again.',

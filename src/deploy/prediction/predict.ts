@@ -3,6 +3,7 @@ import { reportWork } from '../../base/common/index.ts';
 import {
   type Finding,
   getPolicy,
+  identifyInStack,
   identifyProblem,
   listFailedResources,
   omitSuffixes,
@@ -292,7 +293,7 @@ function addAwsOnlyErrors(
 
 /** The error about a late failure can point to another line. If tasks keep failing, it can name the cause. */
 function isAboutSame(local: Finding, other: Finding): boolean {
-  const hasSameCode = other.code === local.code && other.logicalId === local.logicalId;
+  const hasSameCode = identifyInStack(other) === identifyInStack(local);
   if (!['CONNECTION-BLOCKED', ...LATE_FAILURES].includes(local.code)) return hasSameCode;
   if (local.keepsFailing)
     return listFailedResources(other).some((id) =>

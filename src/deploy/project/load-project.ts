@@ -26,7 +26,7 @@ import {
   keepTemplate,
   listTemplate,
 } from './named-template.ts';
-import { labelStacks } from './stack-labels.ts';
+import { labelStacks, resolveStackKeys } from './stack-labels.ts';
 
 const LOCAL_KEY = /^(containers|secrets|serverImages|buckets)$/;
 
@@ -135,7 +135,8 @@ function configureProject(
   defaultName?: string,
 ): LoadedProject {
   const { config: file, environment, context, templates } = request;
-  const config = readProjectConfig(files.directory, { file, environment });
+  const written = readProjectConfig(files.directory, { file, environment });
+  const config = written && resolveStackKeys(written, discovered);
   const configured =
     templates === undefined
       ? applyProjectConfig(discovered, config, files)
@@ -180,7 +181,7 @@ function configureProject(
       LOCAL_KEY.test(key) || key === 'images' || JSON.stringify(value ?? {}) === '{}',
   );
   return addGivenValues(
-    { project: labelStacks(project, config), files, listsImages, isOnlyLocal, isListed: !!listed },
+    { project: labelStacks(project, written), files, listsImages, isOnlyLocal, isListed: !!listed },
     request,
   );
 }

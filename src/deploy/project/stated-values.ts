@@ -1,15 +1,20 @@
 // The parameter values that the configuration states for a template, without a guess of its environment.
 
+import { isGuess } from '../../base/common/index.ts';
 import { join } from '../../base/host/index.ts';
 import {
+  findDefaultName,
   findOnlyEnvironment,
   type NamedValues,
-  type Project,
   type ProjectConfig,
   type ProjectStack,
   readProjectConfig,
 } from '../../input/discovery/index.ts';
 import { resolveTarget } from '../targets/resolve-target.ts';
+import type { LoadedProject } from './load-project.ts';
+import { loadEnvironment } from './load-project.ts';
+import { toProjectValues } from './open-templates.ts';
+import { resolveStackKeys } from './stack-labels.ts';
 
 interface Subject {
   /** The stacks that the project makes of the template. Empty for a CDK app. */
@@ -25,24 +30,31 @@ interface Subject {
  *
  * @throws UserError if the configuration or a parameters file is invalid
  */
-export function readStatedValues({ directory }: Project, subject: Subject): NamedValues {
+export async function readStatedValues(
+  loaded: LoadedProject,
+  subject: Subject,
+): Promise<NamedValues> {
+  const { project } = loaded;
+  const { directory } = project;
   const config = readProjectConfig(directory, {});
   if (config === undefined) return {};
+  const list = async (one: ProjectConfig | undefined) =>
+    one ? listValues(loaded, resolveStackKeys(one, project), subject) : [];
   const { environment, environments } = config;
   const isOpen = environment === undefined && (environments[1] ?? findOnlyEnvironment(directory));
-  const others = (isOpen ? environments : []).flatMap((name) =>
-    listValues(directory, readProjectConfig(directory, { environment: name }), subject),
-  );
-  return { ...keepShared(listValues(directory, config, subject)), ...keepShared(others) };
+  const others: NamedValues[] = [];
+  for (const name of isOpen ? environments : [])
+    others.push(...(await list(readProjectConfig(directory, { environment: name }))));
+  return { ...keepShared(await list(config)), ...keepShared(others) };
 }
 
 /** Lists the values of each stack that a configuration makes of the template. */
-function listValues(
-  directory: string,
-  config: ProjectConfig | undefined,
+async function listValues(
+  loaded: LoadedProject,
+  config: ProjectConfig,
   { stacks, stackName: wanted, app }: Subject,
-): readonly NamedValues[] {
-  const { parameters: shared, stacks: entries = {}, apps = {} } = config?.settings ?? {};
+): Promise<readonly NamedValues[]> {
+  const { parameters: shared, stacks: entries = {}, apps = {} } = config.settings;
   if (app !== undefined) return [{ ...shared, ...apps[app]?.parameters }];
   const own = Object.entries(entries).filter(
     ([name, { template }]) =>
@@ -50,18 +62,45 @@ function listValues(
       stacks.some((one) => (template ? one.template === template : one.name === name)),
   );
   if (own.length === 0) return [shared ?? {}];
-  return own.map(([stackName, { parametersFile: file, parameters = {} }]) => {
-    const parametersFile = file && join(directory, file);
+  const values: NamedValues[] = [];
+  for (const [stackName, { parametersFile: file, parameters = {}, valuesFrom }] of own) {
+    const parametersFile = file && join(loaded.project.directory, file);
     const all = {
+      ...(valuesFrom && (await readSourcedValues(loaded, config, stackName))),
       ...resolveTarget({ stackName, parametersFile }).values.parameters,
       ...shared,
       ...parameters,
     };
     // The others are outputs of other stacks.
-    return Object.fromEntries(
-      Object.entries(all).filter((one): one is [string, string] => typeof one[1] === 'string'),
+    const texts = Object.entries(all).filter(
+      (one): one is [string, string] => typeof one[1] === 'string',
     );
-  });
+    values.push(Object.fromEntries(texts));
+  }
+  return values;
+}
+
+/** A source under `valuesFrom` can deploy several environments. Unless one is selected, all must agree. */
+async function readSourcedValues(
+  loaded: LoadedProject,
+  config: ProjectConfig,
+  stackName: string,
+): Promise<NamedValues> {
+  const { directory, deployments } = loaded.project;
+  const selected = config.environment ?? findDefaultName(directory, undefined);
+  const names =
+    selected || !deployments[0] ? [selected] : deployments.map((one) => one.environment);
+  const values: NamedValues[] = [];
+  for (const name of names) {
+    const { project } = await loadEnvironment(loaded, name, { directory });
+    const stack = project.stacks.find((one) => one.name === stackName);
+    if (stack === undefined) continue;
+    const projectValues = toProjectValues(project, stack);
+    const guessed = (stack.origins ?? []).filter(isGuess).map((one) => one.name);
+    const found = Object.entries(resolveTarget({ stackName, projectValues }).values.parameters);
+    values.push(Object.fromEntries(found.filter(([key]) => !guessed.includes(key))));
+  }
+  return keepShared(values);
 }
 
 function keepShared([first = {}, ...others]: readonly NamedValues[]): NamedValues {

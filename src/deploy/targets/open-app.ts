@@ -26,6 +26,8 @@ export interface ProjectInputs {
   /** @throws UserError if a source of the values is malformed */
   readValues?(): ProjectValues;
   addImages(stacks: readonly StackTarget[]): Promise<Targets>;
+  /** Does the same as in `DockerProject`, with what `addImages` has read. */
+  readonly listUnusedEntries?: DockerProject['listUnusedEntries'];
   /** Reads the whole project. Returns undefined, after a note, if that fails. */
   openForDocker(): Promise<DockerProject | undefined>;
 }

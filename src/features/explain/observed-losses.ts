@@ -1,4 +1,5 @@
 /** Reports what the state of a service hides: tasks that it lost, and health checks that ECS ignores. */
+
 import {
   findTaskLosses,
   HANG_REASON,
@@ -7,7 +8,7 @@ import {
   type TaskLosses,
 } from '../../analysis/evidence/index.ts';
 import { type EpochMs, toRfc3339 } from '../../base/common/index.ts';
-import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
+import { type Finding, identifyInStack, isErrorFinding } from '../../base/findings/index.ts';
 import { formatShortDuration, pluralize } from '../../output/render/index.ts';
 import type { MatchedService } from './observed-stack.ts';
 
@@ -53,7 +54,7 @@ export function addLosses(
   const remaining = new Set(losses);
   const merged = findings.map((finding) => {
     const same = [...remaining].filter(
-      ({ warning }) => warning.code === finding.code && warning.logicalId === finding.logicalId,
+      ({ warning }) => identifyInStack(warning) === identifyInStack(finding),
     );
     const loss = same.find(({ warning }) => warning.title === finding.title) ?? same[0];
     if (loss === undefined || finding.facts?.isDuringRollback) return finding;

@@ -8,7 +8,7 @@ import { toDockerProject } from './docker-project.ts';
 import type { ProjectLocation } from './locate-project.ts';
 import { addImages } from './project-images.ts';
 import type { ProjectRequest } from './project-request.ts';
-import { loadProjectTarget, type ProjectTarget } from './project-target.ts';
+import { createEntryCheck, loadProjectTarget, type ProjectTarget } from './project-target.ts';
 import { readProjectValues, toProjectOptions } from './project-values.ts';
 
 /**
@@ -29,6 +29,7 @@ export async function applySettings<Request extends ProjectRequest>(
     given: { ...omitUndefined({ environment: found.loaded.defaultName }), ...request },
     readValues: () => readProjectValues(found),
     openForDocker: async () => toDockerProject(request, found),
+    listUnusedEntries: createEntryCheck(request, found),
     async addImages(stacks) {
       const { groups } = addPipelineDefinitions([{ origin: request.target, stacks }], found.loaded);
       const defined = groups.flatMap((group) => group.stacks);

@@ -5,10 +5,8 @@ import { isOutside, join, relative, resolve } from '../../base/host/index.ts';
 import { toLocalProject } from '../../deploy/project/local-project.ts';
 import { openTemplates, resolveProjectPath } from '../../deploy/project/open-templates.ts';
 import { renameEntries } from '../../deploy/project/stack-labels.ts';
-import { listUnusedEntries } from '../../deploy/project/unused-entries.ts';
 import type { DockerProject } from '../../deploy/targets/open-app.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
-import { resolveStackName } from '../../deploy/targets/targets.ts';
 import {
   copiesFromAbove,
   findConfigFile,
@@ -24,7 +22,12 @@ import type { ProjectLocation } from './locate-project.ts';
 import { locateProject } from './locate-project.ts';
 import { addImages } from './project-images.ts';
 import type { ProjectRequest } from './project-request.ts';
-import { loadProjectTarget, type ProjectTarget } from './project-target.ts';
+import {
+  createEntryCheck,
+  createRenamer,
+  loadProjectTarget,
+  type ProjectTarget,
+} from './project-target.ts';
 
 /** @throws UserError if the configuration is invalid, because it decides what runs */
 export async function openDockerProject(
@@ -42,13 +45,10 @@ export async function openDockerProject(
 
 export function toDockerProject(request: ProjectRequest, found: ProjectTarget): DockerProject {
   const { project } = found.loaded;
-  // Without a name of its own, the command deploys the project's stack under that of its file.
-  const isRenamed = (name: string) => name === found.stack?.name && request.stackName === undefined;
-  const rename = (name: string) => (isRenamed(name) ? resolveStackName(request) : name);
-  const containers = renameEntries(project.containers ?? {}, rename);
+  const containers = renameEntries(project.containers ?? {}, createRenamer(request, found));
   return {
     containers,
-    listUnusedEntries: (result) => listUnusedEntries(project, result, rename),
+    listUnusedEntries: createEntryCheck(request, found),
     local: toLocalProject(project),
     async listLinkedStacks() {
       const name = found.stack?.name;

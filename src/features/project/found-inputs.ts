@@ -3,6 +3,7 @@
 import { type Environment, getMember, quoteShellWord, UserError } from '../../base/common/index.ts';
 import { join } from '../../base/host/index.ts';
 import { readStatedValues } from '../../deploy/project/stated-values.ts';
+import type { ProjectInputs } from '../../deploy/targets/open-app.ts';
 import { resolveStackName, resolveTarget } from '../../deploy/targets/resolve-target.ts';
 import { readScenario } from '../../deploy/targets/scenario-input.ts';
 import type { StackTarget, Targets } from '../../deploy/targets/targets.ts';
@@ -10,7 +11,7 @@ import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
 import type { ProjectLocation, SearchArea } from './locate-project.ts';
 import { addImages } from './project-images.ts';
 import type { ProjectRequest } from './project-request.ts';
-import { loadProjectTarget, type ProjectTarget } from './project-target.ts';
+import { createEntryCheck, loadProjectTarget, type ProjectTarget } from './project-target.ts';
 import { readProjectValues, toProjectOptions } from './project-values.ts';
 
 /** Adds the project's images, and notes the settings that differ. A fault of the project is only a note. */
@@ -19,14 +20,18 @@ export async function addFoundInputs(
   request: ProjectRequest,
   location: ProjectLocation,
   { folders }: SearchArea,
-): Promise<Targets> {
+): Promise<Targets & Pick<ProjectInputs, 'listUnusedEntries'>> {
   let profiled = stacks;
   try {
     const found = await loadProjectTarget(request, location, folders);
-    profiled = addStatedValues(stacks, request, found);
+    profiled = await addStatedValues(stacks, request, found);
     profiled = await addImages(profiled, request, found);
     const load = (selected: ProjectRequest) => loadProjectTarget(selected, location, folders);
-    return { stacks: profiled, notes: await describeOtherValues(profiled, request, found, load) };
+    return {
+      stacks: profiled,
+      notes: await describeOtherValues(profiled, request, found, load),
+      ...(found.isComplete && { listUnusedEntries: createEntryCheck(request, found) }),
+    };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     const place = error.span ? ` (${error.span.file}:${error.span.line})` : '';
@@ -35,14 +40,19 @@ export async function addFoundInputs(
   }
 }
 
-function addStatedValues(
+async function addStatedValues(
   stacks: readonly StackTarget[],
   { stackName }: ProjectRequest,
-  { loaded: { project }, entries, app }: ProjectTarget,
-): readonly StackTarget[] {
+  { loaded, entries, app }: ProjectTarget,
+): Promise<readonly StackTarget[]> {
+  const { project } = loaded;
   const choice = project.choices.find(({ kind }) => kind === 'configuration');
   if (choice === undefined || (entries.length === 0 && app === undefined)) return stacks;
-  const values = readStatedValues(project, { stacks: entries, stackName, app: app?.directory });
+  const values = await readStatedValues(loaded, {
+    stacks: entries,
+    stackName,
+    app: app?.directory,
+  });
   const file = join(project.directory, choice.subject);
   return stacks.map((stack) => {
     const open = Object.entries(values).filter(

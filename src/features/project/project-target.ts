@@ -4,9 +4,11 @@ import { existsSync, join, noteSecrets, relative, resolve } from '../../base/hos
 import { type LoadedProject, loadProject } from '../../deploy/project/load-project.ts';
 import { resolveProjectPath } from '../../deploy/project/open-templates.ts';
 import { listHiddenValues } from '../../deploy/project/sourced-secrets.ts';
+import { listUnusedEntries } from '../../deploy/project/unused-entries.ts';
 import type { CheckRequest } from '../../deploy/requests/index.ts';
+import type { DockerProject } from '../../deploy/targets/open-app.ts';
 import { isCdkProject } from '../../deploy/targets/open-app.ts';
-import { isFolder } from '../../deploy/targets/targets.ts';
+import { isFolder, resolveStackName } from '../../deploy/targets/targets.ts';
 import {
   listProjectFiles,
   type ProjectApp,
@@ -80,4 +82,20 @@ function findTarget(
     entries.length === 1 ? entries[0] : entries.find(({ name }) => name === request.stackName);
   const app = project.apps.find((one) => isTarget(one.directory) && one.entry === undefined);
   return { loaded, entries, stack, app };
+}
+
+/** Without a name of its own, the command deploys the project's stack under that of its file. */
+export function createRenamer(
+  request: ProjectRequest,
+  { stack }: ProjectTarget,
+): (name: string) => string {
+  return (name) =>
+    name === stack?.name && request.stackName === undefined ? resolveStackName(request) : name;
+}
+
+export function createEntryCheck(
+  request: ProjectRequest,
+  found: ProjectTarget,
+): DockerProject['listUnusedEntries'] {
+  return (result) => listUnusedEntries(found.loaded.project, result, createRenamer(request, found));
 }

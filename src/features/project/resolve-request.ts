@@ -45,11 +45,13 @@ export async function resolveRequest<Request extends ProjectRequest>(
   if (request.app === undefined && !existsSync(request.target)) return request;
   const location = locateProject(request.target, isProject ? given.target || '.' : undefined);
   if (isSelected) return (await import('./apply-settings.ts')).applySettings(request, location);
+  let checkEntries: ProjectInputs['listUnusedEntries'];
   const addImages: ProjectInputs['addImages'] = async (stacks) => {
     const unknown = readsImages(request) ? listUnknownContainers(stacks) : [];
     if (unknown.length === 0 && !location.hasConfig) return { stacks, notes: [] };
     const area = findSearchArea(location);
-    const found = await searchProject(stacks, request, location, area);
+    const { listUnusedEntries, ...found } = await searchProject(stacks, request, location, area);
+    checkEntries = listUnusedEntries;
     const isCut = area.folders !== undefined && unknown.length > 0;
     const missed = isCut ? listUnknownContainers(found.stacks).filter((one) => one.isPrivate) : [];
     if (missed.length === 0) return found;
@@ -63,7 +65,12 @@ export async function resolveRequest<Request extends ProjectRequest>(
     );
     return opened;
   };
-  return { ...request, project: { addImages, openForDocker } };
+  const project: ProjectInputs = {
+    addImages,
+    openForDocker,
+    listUnusedEntries: (result) => checkEntries?.(result) ?? [],
+  };
+  return { ...request, project };
 }
 
 async function searchProject(
@@ -71,7 +78,7 @@ async function searchProject(
   request: ProjectRequest,
   location: ProjectLocation,
   area: SearchArea,
-): Promise<Targets> {
+): Promise<Targets & Pick<ProjectInputs, 'listUnusedEntries'>> {
   const { root, hasConfig } = location;
   if (!hasConfig && !area.hasDockerfile) return { stacks, notes: [] };
   if (hasConfig || area.folders === undefined)

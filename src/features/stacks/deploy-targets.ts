@@ -37,7 +37,7 @@ export async function deployTargets(
   requested: readonly StackTarget[],
   reportRuntime: (choice: RuntimeChoice) => void,
 ): Promise<Outcome> {
-  const { context: opened, project } = await openProject(given, requested);
+  const { context: opened, project, listUnusedEntries } = await openProject(given, requested);
   let test: TestResult | undefined;
   const onTested = (ended: TestResult): void => {
     test = ended;
@@ -113,7 +113,7 @@ export async function deployTargets(
           sinceMs,
         })
       : undefined;
-  const unused = (project?.listUnusedEntries(result) ?? []).filter(
+  const unused = (listUnusedEntries?.(result) ?? []).filter(
     ({ code }) => !isSuppressed(code, request.ignore),
   );
   const diagnosis = [...result.diagnosis, ...unused];
@@ -219,14 +219,18 @@ async function retryWithNativeBuilds(
 async function openProject(
   context: DeployContext,
   targets: readonly StackTarget[],
-): Promise<{ readonly context: DeployContext; readonly project?: DockerProject }> {
+): Promise<{
+  readonly context: DeployContext;
+  readonly project?: DockerProject;
+  readonly listUnusedEntries: ProjectInputs['listUnusedEntries'];
+}> {
   const given: ResolvedDeploy & { readonly project?: ProjectInputs } = context.request;
   const isKept =
     given.runtime === 'auto' &&
     given.scenario === undefined &&
     targets.every((one) => resolveSettings(context, one).containers?.usesProject);
   const project = (given.runtime === 'docker' || isKept) && (await given.project?.openForDocker());
-  if (!project) return { context };
+  if (!project) return { context, listUnusedEntries: given.project?.listUnusedEntries };
   const { containers } = project;
   const request = {
     ...given,
@@ -238,6 +242,7 @@ async function openProject(
   const known = { ...context.known, containers, local: request.localSettings };
   return {
     project,
+    listUnusedEntries: project.listUnusedEntries,
     context: { ...context, request, known, projectTemplates: project.templates },
   };
 }

@@ -1,6 +1,6 @@
 // Decides an update whose replacements depend on whether an unknown value differs from another.
 
-import { identifySubject } from '../../deploy/pipeline/finding-identity.ts';
+import { excuseFinding, identifySubject, omitFixes } from '../../base/findings/index.ts';
 import { describeRemedies } from '../../deploy/pipeline/policy/guesses.ts';
 import {
   applyEquations,
@@ -92,12 +92,11 @@ function toWarning(
     describeRemedies(unknowns.filter((one) => !removed.includes(one))),
     entries && `For the base, add to overcast-cfn.yml:  parameters: { ${entries} }`,
   ];
-  const { fix, suggestedFix, cdkFix, locatedIn, ...finding } = fault;
+  const { locatedIn, ...finding } = excuseFinding(omitFixes(fault), 'unknown-values');
   const isShown = stacks.some(({ stackName }) => stackName === fault.stackName);
   return {
     ...finding,
     ...(!isShown && root !== undefined && { stackName: root }),
-    severity: 'warning',
     title: `${fault.title.replace(/\.$/, '')} (only if these differ: ${pairs.join('; ')})`,
     hint: [
       `No file has the value. ${remedies.filter(Boolean).join(' ')}`,

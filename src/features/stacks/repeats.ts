@@ -1,6 +1,7 @@
 // Marks what an earlier deployment in containers has already said, so that an edit need not say it again.
 
 import { computeDigest, type Note } from '../../base/common/index.ts';
+import { identifyStatement } from '../../base/findings/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
 import { listLatestTasks } from '../../deploy/containers/latest-deployment.ts';
 import { listStackServices } from '../../deploy/outcomes/stack-services.ts';
@@ -103,8 +104,8 @@ function isOnlyOnAws(finding: FindingResult, { stacks }: ResultDocument): boolea
   return stacks.some(({ stackName, verdict }) => stackName === owner && verdict === 'stable');
 }
 
-function identify({ severity, code, stackName, logicalId, title }: FindingResult): string {
-  return digest([severity, code, stackName, logicalId, title].join(' '));
+function identify(finding: FindingResult): string {
+  return digest(identifyStatement(finding));
 }
 
 /** Each build and each revision has an ID of its own. */

@@ -26,11 +26,11 @@ export function findPassReason(finding: FindingResult, rules: BlockingRules): st
   const { severity, harm, excuse, stopsTasks, keepsFailing, hasNoTasks, restsOn = [] } = finding;
   const tolerance = findTolerance(finding, rules.onlyNew);
   if (tolerance !== undefined || severity === 'error') return tolerance;
-  if (severity === 'note') return 'it is a note';
+  if (severity === 'note') return excuse ?? 'it is a note';
   if (rules.strict || rules.failOn === 'warning') return undefined;
   if (rules.failOn === 'error') return 'the command has --fail-on error';
   if (harm === undefined && stopsTasks === undefined)
-    return 'it shows no outage, lost data or failing task';
+    return excuse ?? 'it shows no outage, lost data or failing task';
   if (!rules.isCheck && !keepsFailing) return 'only check stops what is predicted';
   // Without a base, only an observed outage counts as new.
   const { introduced = keepsFailing } = finding;

@@ -172,6 +172,9 @@ const FILLS = [
   [{ 'README.md': 'Add the key `token` to the secret in the console.' }, GENERATED, true],
   [{}, { SecretString: '{"user":"CHANGE_ME"}' }, true],
   [{}, { SecretString: '{}' }, true],
+  [{}, { SecretString: '{"user":"todo"}', Description: 'Login of the todo app' }, false],
+  [{}, { ...GENERATED, Description: 'Rotated manually' }, false],
+  [{}, { ...GENERATED, Description: 'Add the token manually' }, true],
 ] as const;
 
 for (const seed of listSeeds(Math.ceil(SEEDS / 50))) {

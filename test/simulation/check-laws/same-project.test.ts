@@ -39,17 +39,61 @@ const STATEMENTS = [
   (value) => ({
     'overcast-cfn.yml': `defaultEnvironment: qa\nenvironments: { qa: { parameters: { Delay: '${value}' } }, prod: { parameters: { Delay: '1' } } }`,
   }),
+  (value) => ({
+    'overcast-cfn.yml': `stacks: { template: { parameters: { Delay: '${value}' } } }`,
+  }),
+  (value) => ({
+    'overcast-cfn.yml': 'stacks: { shop: { template: orders/template.yml, valuesFrom: [up.sh] } }',
+    'up.sh': `#!/bin/sh\naws cloudformation deploy --stack-name shop --template-file orders/template.yml --parameter-overrides Delay=${value}\n`,
+  }),
 ];
 
-for (const seed of listSeeds(Math.ceil(SEEDS / 25)))
+for (const seed of listSeeds(Math.max(STATEMENTS.length, Math.ceil(SEEDS / 25))))
   test(`with stated values, check and a first deploy have the same errors (SEED=${seed})`, (t) => {
     const value = createChooser(seed).one(['5', '901', '-1']);
     const files = STATEMENTS[seed % STATEMENTS.length](value);
     const directory = write(t, { ...files, 'orders/template.yml': withQueue('jobs') });
     const errors = listCodes(overcastJson(['check'], directory).result);
     assert.equal(errors.length, value === '5' ? 0 : 1);
-    assert.deepEqual(listCodes(deploy(directory).result), errors);
+    const { result } = deploy(directory);
+    assert.deepEqual(listCodes(result), errors);
+    if (value === '5') assert.equal(result.stacks[0].outputs.Delay, '5');
   });
+
+test('deploy takes from a source only the values that its environments share', (t) => {
+  const job = (name: string) =>
+    `  ${name}:\n    environment: ${name}\n    steps:\n      - run: aws cloudformation deploy --stack-name shop-${name} --template-file orders/template.yml --parameter-overrides Stage=${name} Delay=5\n`;
+  const directory = write(t, {
+    'orders/template.yml': withQueue('jobs'),
+    '.github/workflows/up.yml': `on: push\njobs:\n${job('staging')}${job('prod')}`,
+    'overcast-cfn.yml':
+      'stacks: { shop: { template: orders/template.yml, valuesFrom: [.github/workflows/up.yml] } }',
+  });
+  assert.deepEqual(deploy(directory).result.stacks[0].outputs, { Delay: '5', Stage: 'dev' });
+});
+
+test('an entry under stacks that fits several templates is refused with the choices', (t) => {
+  const directory = write(t, {
+    'orders/template.yml': SERVICE,
+    'billing/template.yml': SERVICE,
+    'overcast-cfn.yml': 'stacks: { template: { region: eu-west-1 } }',
+  });
+  const { code, stderr } = overcast(['check'], directory);
+  assert.equal(code, 2);
+  assert.match(stderr, /fits several templates.*billing, orders/s);
+});
+
+test('a waiver can use the name of either command', (t) => {
+  const check = (label: string) => {
+    const directory = write(t, {
+      'orders/template.yml': `Resources:\n  Web: { Type: AWS::ECS::Service, Properties: { Cluster: shop, TaskDefinition: 'web:1' } }`,
+      'overcast-cfn.yml': `waivers: { ${label}: reviewed }`,
+    });
+    const { result } = overcastJson(['check', '--strict'], directory);
+    return result.checklist.filter(({ waiver }) => waiver).length;
+  };
+  assert.deepEqual(['orders', 'template', 'odrers'].map(check), [1, 1, 0]);
+});
 
 test('deploy guesses no environment, options win, and a saved stack keeps its values', (t) => {
   const configure = (Delay: number) => ({
@@ -106,6 +150,7 @@ test('a key and a typed name can use the name of either command', async (t) => {
       'overcast-cfn.yml': `containers: { ${label}/Web/storefront: { environment: { MODE: local } } }`,
     });
     assert.deepEqual(listCodes(overcastJson(['check'], directory).result, 'warning'), warnings);
+    assert.deepEqual(listCodes(deploy(directory).result, 'warning'), warnings);
     const { workspace } = createVirtualEngine(() => ({}));
     const target = `${directory}/orders/template.yml`;
     const request = await resolveRequest({ target, runtime: 'docker', predict: false });

@@ -1,6 +1,12 @@
 /** Tries one task of each service with a desired count of 0, in a copy of the world. */
+
 import { ECS_DAEMON, toEnvironmentKey } from '../../../base/common/index.ts';
-import { type Finding, identifyProblem } from '../../../base/findings/index.ts';
+import {
+  excuseFinding,
+  type Finding,
+  identifyInStack,
+  identifyProblem,
+} from '../../../base/findings/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
 import { getLiveStack, isDeployed, type StackOutcome } from '../../outcomes/stack-outcome.ts';
 import {
@@ -73,7 +79,7 @@ async function findObstacles(
 
 /** A task can lack dozens of secrets in the same way, which one finding covers. */
 function mergeRepeats(findings: readonly Finding[]): readonly Finding[] {
-  const toKey = ({ code, severity, logicalId }: Finding) => `${code} ${severity} ${logicalId}`;
+  const toKey = (one: Finding) => `${one.severity} ${identifyInStack(one)}`;
   return [...new Set(findings.map(toKey))].flatMap((key) => {
     const [first, ...others] = findings.filter((finding) => toKey(finding) === key);
     if (first === undefined) return [];
@@ -91,8 +97,7 @@ function toIdleFinding(
 ): Finding {
   const isExpected = isReasonForZero(finding, service, world);
   return {
-    ...finding,
-    severity: isExpected ? 'note' : 'warning',
+    ...excuseFinding(finding, isExpected ? 'expected-idle' : 'no-tasks'),
     title: `${service.logicalId} would fail ${isDaemon(service) ? 'once it has instances' : 'to scale up from 0'}: ${finding.title}`,
     facts: { ...finding.facts, isIdle: true },
     // The task's times and IDs exist only in the copy.

@@ -1,7 +1,12 @@
 // Tries the task definition files that a pipeline deploys, in a copy of the world.
 
 import { lintPlan } from '../../../analysis/lint/index.ts';
-import { assignToStack, type Finding, identifyProblem } from '../../../base/findings/index.ts';
+import {
+  assignToStack,
+  excuseFinding,
+  type Finding,
+  identifyProblem,
+} from '../../../base/findings/index.ts';
 import type { CompiledTemplate, StackModel } from '../../../input/language/index.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import type { StackSettings, World } from '../../../runtime/world/index.ts';
@@ -105,8 +110,7 @@ function toWarning(found: Finding, { service, definition }: Trial): Finding {
   const finding = locateInPipelineFile(found, service, definition);
   const effect = found.severity === 'error' ? 'would' : 'may';
   return {
-    ...finding,
-    severity: found.severity === 'note' ? 'note' : 'warning',
+    ...excuseFinding(finding, 'pipeline'),
     title: `${service.logicalId} ${effect} fail to deploy ${definition.file}: ${finding.title}`,
     // The times exist only in the copy.
     evidence: finding.evidence.map((item) => ({ ...item, atMs: null })),

@@ -3,6 +3,7 @@
 import { extractName } from '../../../base/common/index.ts';
 import {
   type CreationFault,
+  excuseFinding,
   type Finding,
   getPolicy,
   isErrorFinding,
@@ -119,7 +120,7 @@ export function relaxCreationFaults(outcome: StackOutcome): StackOutcome {
     const hasFailed = extractName(result.failure?.logicalId ?? '') === one.logicalId;
     const isWaived = !hasFailed && (isCreation || waived.some((other) => isSame(one, other)));
     return isWaived && isErrorFinding(one) && findCreationFault(one)
-      ? { ...one, severity: 'warning' }
+      ? excuseFinding(one, 'existing-stack')
       : one;
   });
   const unreported = waived.filter(

@@ -1,7 +1,12 @@
 // Records what each finding rests on, and decides what follows if that is a guess.
 
 import { describeOrigin, isAppInput, isGuess, type Origin } from '../../../base/common/index.ts';
-import { type Finding, isErrorFinding } from '../../../base/findings/index.ts';
+import {
+  excuseFinding,
+  type Finding,
+  isErrorFinding,
+  omitFixes,
+} from '../../../base/findings/index.ts';
 import type { StackModels, TracedInput } from '../../../input/language/index.ts';
 import { markUnproven } from '../../../output/result/index.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
@@ -114,18 +119,17 @@ const NAMES_SHOWN = 3;
 const ABOUT_GUESS = ['VALUE-INVENTED', 'IMAGE-PLACEHOLDER'];
 
 export function weakenFinding(finding: Finding): Finding {
-  const { fix, suggestedFix, cdkFix, remedies, ...rest } = finding;
   const guesses = finding.restsOn?.filter(isGuess) ?? [];
   if (guesses.length === 0 || finding.severity === 'note' || ABOUT_GUESS.includes(finding.code))
     return finding;
   if (isErrorFinding(finding)) {
+    const rest = excuseFinding(omitFixes(finding), 'guess');
     if (guesses.every(isAppInput)) return { ...rest, ...describeDoubt(finding, guesses) };
     if (guesses.every(({ input }) => input === 'dockerfile'))
       return { ...rest, ...describeDockerfileDoubt(finding, guesses) };
     return {
       ...rest,
       code: 'VALUE-INVENTED',
-      severity: 'warning',
       title: `The outcome depends on the ${[...new Set(guesses.map(describeOrigin))].join(' and the ')}`,
       evidence: [{ source: 'inference', atMs: null, text: finding.title }, ...finding.evidence],
       hint: describeRemedies(guesses, finding.facts?.dockerfileStep),
@@ -134,7 +138,7 @@ export function weakenFinding(finding: Finding): Finding {
   const placeholders = guesses.filter(isPlaceholder);
   return placeholders.length === 0
     ? finding
-    : { ...rest, severity: 'note', hint: describeRemedies(placeholders) };
+    : { ...excuseFinding(omitFixes(finding), 'placeholder'), hint: describeRemedies(placeholders) };
 }
 
 /**
@@ -164,7 +168,6 @@ export function describeDoubt(
   const isUnset = standIns.some(({ kind, input }) => kind === 'assumed' && input !== 'file');
   return {
     code: 'VALUE-INVENTED',
-    severity: 'warning',
     title: `${isUnset ? 'Without a value' : 'With a stand-in'} for ${names}${more}: ${title}`,
     hint: `${describeRemedies(standIns)}${hint ? `\nIf the error remains: ${hint}` : ''}`,
   } as const;
@@ -176,7 +179,6 @@ function describeDockerfileDoubt({ title, hint, facts }: Finding, guesses: reado
   const doubt = `No file of the project says that ${files} builds the image, so this is no failure yet.`;
   return {
     code: 'VALUE-INVENTED',
-    severity: 'warning',
     title: `With the guessed ${files}: ${title}`,
     hint: `${hint ? `${hint}\n` : ''}${doubt} ${describeRemedies(guesses, facts?.dockerfileStep)}`,
   } as const;

@@ -3,7 +3,12 @@
 import { describeIdlePolicy } from '../../../aws/ecs/index.ts';
 import { extractName } from '../../../base/common/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
-import { isErrorFinding, listFailedResources } from '../../../base/findings/index.ts';
+import {
+  excuseFinding,
+  isErrorFinding,
+  listFailedResources,
+  omitFixes,
+} from '../../../base/findings/index.ts';
 import type { StackReport } from '../../documents/result-document.ts';
 import { flattenResults } from '../../documents/result-document.ts';
 
@@ -27,11 +32,10 @@ export function doubtLackOfRoom(report: StackReport): StackReport {
   };
 }
 
-function doubt({ fix, suggestedFix, cdkFix, remedies, ...error }: Finding): Finding {
+function doubt(error: Finding): Finding {
   return {
-    ...error,
+    ...excuseFinding(omitFixes(error), 'scaling'),
     code: 'CAPACITY-UNCERTAIN',
-    severity: 'warning',
     title: `${error.title}, unless a scaling policy adds an instance`,
     hint: `The policy follows its metric, and does not see waiting tasks. A capacity provider with managed scaling does. ${error.hint ?? ''}`.trim(),
   };

@@ -1,5 +1,6 @@
 // A template serves every environment of a project, so `--apply` changes all of them.
 
+import { identifyInStack } from '../../../base/findings/index.ts';
 import { resolve } from '../../../base/host/index.ts';
 import { annotateInTurn } from '../../../deploy/documents/finding-list.ts';
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
@@ -164,7 +165,7 @@ async function findProblem(
   const [before, updated] = await deployInTurn(workspace, environment, stacks, fixed);
   const [created] = await deployInTurn(workspace, environment, fixed);
   const isSame = (a: FindingResult, b: FindingResult) =>
-    a.code === b.code && a.logicalId === b.logicalId && `${a.where?.path}` === `${b.where?.path}`;
+    identifyInStack(a) === identifyInStack(b) && `${a.where?.path}` === `${b.where?.path}`;
   // A default, a mapping entry or a branch of a condition is not meant for every environment.
   const isGeneral =
     fix.parameters === undefined &&

@@ -1,6 +1,6 @@
 // An account only adds evidence. If an old fault in it stops a simulation, the files still decide.
 
-import { identifySubject } from '../../../deploy/pipeline/finding-identity.ts';
+import { excuseFinding, identifySubject } from '../../../base/findings/index.ts';
 import {
   type FindingResult,
   findOwningStack,
@@ -61,6 +61,6 @@ function listMissedFaults(
       const stack = account.stacks.find(({ stackName }) => stackName === owner);
       if (stack === undefined) return [];
       // A dependent stack completed only with placeholders for the one that stopped.
-      return stack.verdict === 'stable' ? { ...finding, severity: 'warning' as const } : finding;
+      return stack.verdict === 'stable' ? excuseFinding(finding, 'not-reached') : finding;
     });
 }

@@ -1,6 +1,6 @@
 // A fault cannot excuse itself: that a default fails does not show that the deployment replaces it.
 
-import { identifySubject } from '../../../deploy/pipeline/finding-identity.ts';
+import { excuseFinding, identifySubject } from '../../../base/findings/index.ts';
 import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
 import { omitProgress } from '../../../deploy/requests/index.ts';
 import { type FindingResult, findOwningStack } from '../../../output/result/index.ts';
@@ -78,8 +78,7 @@ function toWarning(
 ): FindingResult {
   const overrides = names.map((name) => `${name}=<value>`).join(' ');
   return {
-    ...error,
-    severity: 'warning',
+    ...excuseFinding(error, 'replaced-default'),
     title: `With the default of ${names.join(' and ')}: ${error.title}`,
     hint: `${error.hint ?? ''} If your deployment passes another value, add --parameter-overrides ${overrides}.`.trim(),
   };

@@ -1,7 +1,12 @@
 // Words the judgment of one start as findings.
 
 import { assertNever, findErrorLines } from '../../../base/common/index.ts';
-import { type Finding, omitSuffixes } from '../../../base/findings/index.ts';
+import {
+  excuseFinding,
+  type Finding,
+  identifySubject,
+  omitSuffixes,
+} from '../../../base/findings/index.ts';
 import { weakenFinding } from '../../../deploy/pipeline/policy/guesses.ts';
 import {
   formatServiceId,
@@ -43,9 +48,7 @@ export async function describeStart(
   const isRepeat = (one: FindingResult, other: FindingResult): boolean =>
     other.code.startsWith('IMAGE-BUILD-')
       ? one.where !== null && one.where.file === other.where?.file && !hasStarted(tried.start)
-      : one.code === other.code &&
-        one.logicalId === other.logicalId &&
-        one.stackName === other.stackName &&
+      : identifySubject(one, stacks) === identifySubject(other, stacks) &&
         one.severity === other.severity;
   return findings.filter((one) => !diagnosis.some((other) => isRepeat(one, other)));
 }
@@ -233,10 +236,14 @@ function describeLoneFailure(tried: TriedService): FindingResult {
   const error = describeError(tried);
   if (occasion.kind !== 'idle' && occasion.kind !== 'pipeline') return error;
   const step = occasion.kind === 'pipeline' ? `deploy ${occasion.file}` : 'scale up from 0';
-  const lowered = start.failure?.exitCode === 0 ? 'note' : 'warning';
+  const excuse =
+    start.failure?.exitCode === 0
+      ? 'expected-idle'
+      : occasion.kind === 'idle'
+        ? 'no-tasks'
+        : 'pipeline';
   return {
-    ...error,
-    severity: runsStockImage(tried) ? lowered : error.severity,
+    ...(runsStockImage(tried) ? excuseFinding(error, excuse) : error),
     title: `${start.service.logicalId} fails to ${step}: ${error.title}`,
   };
 }

@@ -1,12 +1,9 @@
 // Repeats a check with edited files, which exist only in memory.
 
 import { UserError } from '../../../../base/common/index.ts';
+import { identifySubject } from '../../../../base/findings/index.ts';
 import { receiveAbort, resolve, runWithOverlays } from '../../../../base/host/index.ts';
-import {
-  identifySubject,
-  isSameFault,
-  listFoundFaults,
-} from '../../../../deploy/pipeline/finding-identity.ts';
+import { isSameFault, listFoundFaults } from '../../../../deploy/pipeline/finding-identity.ts';
 import { restoreRepeatedWarnings } from '../../../../deploy/pipeline/remote-findings.ts';
 import {
   type FindingResult,

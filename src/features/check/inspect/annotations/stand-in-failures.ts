@@ -1,7 +1,12 @@
 // A stand-in that no property shows can have decided anything that the app wrote.
 
 import { type Origin, parseObject, type StandIn } from '../../../../base/common/index.ts';
-import { getPolicy, isFindingCode } from '../../../../base/findings/index.ts';
+import {
+  excuseFinding,
+  getPolicy,
+  isFindingCode,
+  omitFixes,
+} from '../../../../base/findings/index.ts';
 import { join, readdirSync, readFileSync } from '../../../../base/host/index.ts';
 import { locateStandIn } from '../../../../deploy/origins/stand-ins.ts';
 import { describeDoubt } from '../../../../deploy/pipeline/policy/guesses.ts';
@@ -35,9 +40,11 @@ export const qualifyFailures: AccountAnnotator = ({ result, group }, { getBaseSt
       .map(({ origin }) => origin);
     const origins = [...(isWithdrawn ? [] : listUnsetInputs(finding, stacks, base)), ...guessed];
     if (!isFault(finding) || origins.length === 0) return finding;
-    // A fix that was verified with a stand-in can be wrong for the real value.
-    const { fix, suggestedFix, cdkFix, restsOn = [], ...kept } = finding;
-    return { ...kept, ...describeDoubt(finding, origins), restsOn: [...restsOn, ...origins] };
+    return {
+      ...excuseFinding(omitFixes(finding), 'guess'),
+      ...describeDoubt(finding, origins),
+      restsOn: [...(finding.restsOn ?? []), ...origins],
+    };
   };
 };
 

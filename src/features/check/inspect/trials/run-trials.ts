@@ -1,7 +1,7 @@
 // Runs the conditional trials, and turns the new faults that only they have into warnings.
 
 import { assertNever } from '../../../../base/common/index.ts';
-import { identifySubject } from '../../../../deploy/pipeline/finding-identity.ts';
+import { excuseFinding, identifySubject } from '../../../../base/findings/index.ts';
 import { toDeployRequest } from '../../../../deploy/project/deploy-request.ts';
 import { type Outcome, omitProgress } from '../../../../deploy/requests/index.ts';
 import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
@@ -222,8 +222,7 @@ function reportWarning(
   };
   const { fix, suggestedFix, locatedIn, ...finding } = fault;
   const warning: FindingResult = {
-    ...finding,
-    severity: 'warning',
+    ...excuseFinding(finding, 'condition'),
     stackName: rename(fault.stackName) ?? root,
     ...(locatedIn !== undefined && { locatedIn: rename(locatedIn) ?? locatedIn }),
     title: `${trial.conditions.get(root)}: ${fault.title}`,

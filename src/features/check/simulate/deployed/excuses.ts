@@ -2,6 +2,7 @@
 // order is a warning. Each further run follows from a finding or a handover, and names its condition.
 
 import { isDeepStrictEqual } from 'node:util';
+import { excuseFinding, identifyInStack } from '../../../../base/findings/index.ts';
 import { isBaseNote } from '../../../../deploy/pipeline/new-findings.ts';
 import { findRootName } from '../../../../deploy/planning/placeholder-survey.ts';
 import { isAttachingType } from '../../../../input/discovery/index.ts';
@@ -77,8 +78,8 @@ async function excuseConflicts(first: GroupRun, context: Context): Promise<Group
   }
   const remaining = listFindings(run)
     .filter(({ severity }) => severity === 'error')
-    .map(identify);
-  const isGone = (one: FindingResult): boolean => !remaining.includes(identify(one));
+    .map(identifyInStack);
+  const isGone = (one: FindingResult): boolean => !remaining.includes(identifyInStack(one));
   const excused = listFindings(first).filter((one) => isConflict(one) && isGone(one));
   if (excused.length === 0 || others.some(isGone) || addsOldFault(run, first)) return first;
   return describeOmission(run, first, excused.filter(isNewError), context);
@@ -165,14 +166,14 @@ async function warnOfNeededStacks(run: GroupRun, context: Context): Promise<Grou
         .listResources()
         .some(({ type }) => isAttachingType(type) && edited.includes(type.split('::')[1])),
   );
-  const known = listFindings(run).filter(isNewFault).map(identify);
+  const known = listFindings(run).filter(isNewFault).map(identifyInStack);
   const warnings = [...(run.warnings ?? [])];
   for (const stack of doubted) {
     const other = await context.runWithout([...(run.undeployed ?? []), stack.stackName]);
     if (isInterrupted(other.outcomes)) return other;
     // Further findings follow from the first.
     const fault = listFindings(other).find(
-      (one) => isNewFault(one) && !known.includes(identify(one)),
+      (one) => isNewFault(one) && !known.includes(identifyInStack(one)),
     );
     if (fault === undefined || addsOldFault(other, run)) continue;
     const condition = `If ${findTemplate(context, stack)} is not deployed`;
@@ -214,11 +215,7 @@ function listNewErrors(run: GroupRun): readonly FindingResult[] {
 function listOldFaults(run: GroupRun): readonly string[] {
   return listFindings(run)
     .filter((one) => isBaseNote(one) || (one.severity === 'error' && one.introduced === false))
-    .map(identify);
-}
-
-function identify({ code, logicalId }: FindingResult): string {
-  return `${code} ${logicalId}`;
+    .map(identifyInStack);
 }
 
 /** The base is deployed, so such a fault shows that an omitted stack is too. It could also hide a new one. */
@@ -233,19 +230,15 @@ function formatEntries(names: readonly string[], keys = ''): string {
 }
 
 function toWarning(
-  { stackName, logicalId, title, where, evidence }: FindingResult,
+  { severity, stackName, logicalId, title, where, evidence }: FindingResult,
   { stacks }: Context,
   condition: string,
   hint: string,
 ): FindingResult {
-  return {
-    code: 'MAY-BE-REJECTED',
-    severity: 'warning',
-    stackName: findRootName(stackName, stacks) ?? stackName,
-    logicalId,
-    title: `${condition}: ${title}`,
-    where,
-    evidence,
-    hint,
-  };
+  const stack = findRootName(stackName, stacks) ?? stackName;
+  const restated = { code: 'MAY-BE-REJECTED', title: `${condition}: ${title}`, hint };
+  return excuseFinding(
+    { ...restated, severity, stackName: stack, logicalId, where, evidence },
+    'condition',
+  );
 }

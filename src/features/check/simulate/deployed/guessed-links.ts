@@ -1,6 +1,7 @@
 // Keeps an output that was linked only by its name from failing a project.
 
 import { memoizeWeakly } from '../../../../base/common/index.ts';
+import { identifyInStack, isErrorFinding } from '../../../../base/findings/index.ts';
 import { selectAffectedStacks } from '../../../../deploy/planning/affected-stacks.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import type { StackGroup } from '../../../../deploy/project/stack-groups.ts';
@@ -129,9 +130,7 @@ function hasGuess({ parameterSources = {} }: LinkedTarget): boolean {
 }
 
 function listErrors(run: GroupRun, root: LinkedTarget): readonly string[] {
-  return listOwnFindings(run, root).flatMap(({ severity, code, logicalId }) =>
-    severity === 'error' ? `${code} ${logicalId}` : [],
-  );
+  return listOwnFindings(run, root).filter(isErrorFinding).map(identifyInStack);
 }
 
 export function listProblems(

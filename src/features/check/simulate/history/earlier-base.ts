@@ -1,5 +1,6 @@
 // A stack that is invalid in the base, or whose update to it failed, is deployed as in an earlier commit.
 
+import { identifyInStack } from '../../../../base/findings/index.ts';
 import { editsData } from '../../../../deploy/checks/update-cost/stack-edits.ts';
 import {
   createAncestorWarning,
@@ -196,8 +197,7 @@ function staysInvalid(attempt: Attempt): boolean {
       (old) =>
         old.severity === 'error' &&
         diagnosis.some(
-          (one) =>
-            one.severity === 'error' && one.code === old.code && one.logicalId === old.logicalId,
+          (one) => one.severity === 'error' && identifyInStack(one) === identifyInStack(old),
         ),
     );
   return attempt.invalid.every(isRejected);

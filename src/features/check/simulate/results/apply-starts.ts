@@ -1,6 +1,11 @@
 // Joins the result of a deployment with the starts of its services.
 
-import { getPolicy, isFindingCode, omitSuffixes } from '../../../../base/findings/index.ts';
+import {
+  getPolicy,
+  identifySubject,
+  isFindingCode,
+  omitSuffixes,
+} from '../../../../base/findings/index.ts';
 import { NO_TASK_REASONS } from '../../../../deploy/pipeline/coverage.ts';
 import type { ServiceId, ServiceStart } from '../../../../deploy/requests/index.ts';
 import {
@@ -130,7 +135,7 @@ export function applySimulation(
     (one) =>
       (isUnrefuted(one) ||
         (failed.includes(findOwningStack(one, roots)) && followsFromFiles(one))) &&
-      !result.diagnosis.some((other) => isSameFinding(one, other)),
+      !result.diagnosis.some((other) => identifySubject(one) === identifySubject(other)),
   );
   const faulty = hidden.flatMap((one) =>
     one.severity === 'error' ? findOwningStack(one, roots) : [],
@@ -148,12 +153,6 @@ function followsFromFiles({ code, severity }: FindingResult): boolean {
   if (severity === 'note' || !isFindingCode(code)) return false;
   const { leavesOpen, scenario } = getPolicy({ code });
   return leavesOpen === undefined && !scenario.includes('images');
-}
-
-/** Nested stacks have other generated names in each account. */
-function isSameFinding(a: FindingResult, b: FindingResult): boolean {
-  const isSameStack = omitSuffixes(a.stackName) === omitSuffixes(b.stackName);
-  return isSameStack && a.code === b.code && a.logicalId === b.logicalId;
 }
 
 function isAboutStart(
