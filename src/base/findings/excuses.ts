@@ -34,6 +34,13 @@ export function excuseFinding<Item extends Pick<FindingDescription, 'severity' |
   return { ...finding, severity: finding.severity === 'note' ? 'note' : atMost, excuse: reason };
 }
 
+export function hasExcuse(
+  { excuse }: Pick<FindingDescription, 'excuse'>,
+  kind: keyof typeof EXCUSES,
+): boolean {
+  return excuse === EXCUSES[kind].reason;
+}
+
 /** A fix of a fault that may not happen can be wrong for the real values. */
 export function omitFixes<
   Item extends Pick<FindingDescription, 'fix' | 'suggestedFix' | 'cdkFix'>,

@@ -2,7 +2,7 @@
 
 export type { CreationFault } from './catalog.ts';
 export { FINDING_CODES, type FindingCode, getPolicy, isFindingCode } from './catalog.ts';
-export { excuseFinding, omitFixes } from './excuses.ts';
+export { excuseFinding, hasExcuse, omitFixes } from './excuses.ts';
 export {
   type Exemption,
   type ExemptionTarget,

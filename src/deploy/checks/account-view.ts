@@ -137,13 +137,19 @@ function listCurrentNested(
   });
 }
 
-/** Runs the rules that explain a failure, with the resources that the stack uses in others. */
-export function lintLinkedStack(
+/** Runs the rules that explain a failure, with the resources that a stack of the outcome uses in others. */
+export function createLinkedLinter(
   outcome: StackOutcome,
   context: DeployContext,
+): typeof lintPlannedStack {
+  const getView = memoize((one: StackOutcome) => createAccountView([one], context));
+  return (planned) => lintLinkedStack(planned, getView(outcome).link(outcome, planned));
+}
+
+function lintLinkedStack(
   planned: Pick<StackPlan, 'compiled' | 'target'>,
+  model: LintInput['model'],
 ): readonly Finding[] {
-  const model = createAccountView([outcome], context).link(outcome, planned);
   if (model === planned.compiled.model) return lintPlannedStack(planned);
   const linkedChecks = Object.values(model.resources).flatMap((resource) =>
     checkResources([resource], getRegistry(), (resource.remote?.model ?? model).invented),

@@ -9,9 +9,10 @@ import { toFindingTarget } from '../../base/findings/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
 import {
   describeEmptyDatabase,
-  isOmitted,
   listEmptyDatabases,
-} from '../../runtime/containers/state.ts';
+  namesMigration,
+} from '../../runtime/containers/empty-databases.ts';
+import { isOmitted } from '../../runtime/containers/state.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { getAccount } from '../../runtime/world/index.ts';
 import { toStarterName } from '../handlers/one-off-tasks.ts';
@@ -53,7 +54,7 @@ export function noteEmptyMigration(world: World, service: StackService): readonl
   const migration = task.spec.containers.find(({ name, command = [] }) => {
     const { status, exitCode } = task.containers[name] ?? {};
     const hasRun = status === 'running' || exitCode === 0;
-    return hasRun && /migrat|alembic|flyway|liquibase/i.test([name, ...command].join(' '));
+    return hasRun && namesMigration(name, command);
   });
   if (migration === undefined) return [];
   const ended = { name: migration.name, exitCode: 0, logTail: [] };

@@ -9,7 +9,7 @@ import {
   isErrorFinding,
 } from '../../base/findings/index.ts';
 import type { StackModel } from '../../input/language/index.ts';
-import { lintLinkedStack } from '../checks/account-view.ts';
+import { createLinkedLinter } from '../checks/account-view.ts';
 import { deduplicateFindings } from '../outcomes/deduplicate.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import { lintPlannedStack } from '../planning/check-request.ts';
@@ -30,7 +30,7 @@ type LocatedPlan = Pick<StackPlan, 'compiled' | 'target' | 'changeSet'> &
 export function locateFindings(outcome: StackOutcome, context: DeployContext): readonly Finding[] {
   const { findings, plan } = outcome;
   if (plan === undefined) return findings;
-  const lint: typeof lintPlannedStack = (planned) => lintLinkedStack(outcome, context, planned);
+  const lint = createLinkedLinter(outcome, context);
   const own = expandNestedRejections(context, plan, enrichFindings(findings, plan, lint));
   const inNested = own.filter(({ stackName }) => stackName !== plan.target.stackName);
   const isUpdate = plan.step === 'update' || plan.step === 'nothing';
@@ -61,6 +61,8 @@ export function enrichFindings(
       candidate.stackName === stackName ? locateProperty(candidate, analysis) : candidate,
     );
   }
+  if (!findings.some((one) => one.stackName === stackName || isValidationFailure(one)))
+    return deduplicateFindings(findings);
   const linted = analysis.lintFindings ?? lint(analysis);
   const known = [...findReplacementConflicts(findings, analysis), ...linted];
   const merged = findings.flatMap((candidate) => {

@@ -24,6 +24,7 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
     requiredStacks,
     focusedEnvironment,
     keepsBase,
+    skipsConditions,
     foldsRepeats,
     context,
     base,

@@ -85,6 +85,8 @@ export interface CheckRequest
   readonly focusedEnvironment?: string;
   /** @internal Takes a valid base as deployed, without a look at its history. */
   readonly keepsBase?: true;
+  /** @internal Omits the trials under conditions that the project does not state. */
+  readonly skipsConditions?: boolean;
   /** Reads the deployed stacks and what they refer to from an AWS account, and checks an update of them. @default false */
   readonly fromAws?: boolean;
   /** With `fromAws`: a file that receives what was read, as a scenario. @default - none */

@@ -46,8 +46,9 @@ export async function rehearseUpdate(
     const isUnused = beforeUpdate !== undefined && use?.status !== 'passed';
     return isUnused || unstarted.length > 0 ? buildBaseFailure(deployed, target) : undefined;
   };
-  const isRehearsal =
-    usesContainers(request) && (beforeUpdate !== undefined || baseCheckout?.revision !== undefined);
+  // With `--only-new`, a base that is a path keeps its failures, so that they can excuse those of the change.
+  const hasOwnFiles = baseCheckout && (baseCheckout.revision !== undefined || !request.onlyNew);
+  const isRehearsal = usesContainers(request) && (beforeUpdate !== undefined || hasOwnFiles);
   const hooks = {
     ...(isRehearsal && { reviewBase }),
     ...(beforeUpdate !== undefined && { baseOptions: { test: beforeUpdate, onTested } }),
@@ -74,7 +75,6 @@ function markCreated(outcome: Outcome, target: string, reasons: readonly string[
   const evidence = reasons.map((text) => ({ source: 'inference', at: null, text }) as const);
   const warnings = result.stacks
     .filter(({ parent }) => parent === null)
-    .slice(-1)
     .map(({ stackName }) => ({ ...createBaseWarning(stackName, [], target), evidence }));
   const diagnosis = [...result.diagnosis.map((one) => markAge(one, false)), ...warnings];
   const base = { target, deployed: false, createdInstead: true } as const;

@@ -4,9 +4,9 @@ import { listUnsetVariables, showsSymptom } from '../../base/messages/index.ts';
 import { findRejectedSetting } from './address-settings.ts';
 import { findServerLimit } from './backing/server-limits.ts';
 import { explainsOutput, isQuoted, missesWithheld, namesEmptyVariable } from './crash-evidence.ts';
+import { describeEmptyDatabase, listEmptyDatabases, namesMigration } from './empty-databases.ts';
 import { toStandIns } from './stand-ins.ts';
 import type { ContainerExit, ContainerTask, UnavailableDependency } from './state.ts';
-import { describeEmptyDatabase, listEmptyDatabases } from './state.ts';
 import {
   findPrintedKey,
   listUsedStandIns,
@@ -152,7 +152,7 @@ function findEmptyDatabase(
   if (!quoteError(logTail).some((line) => showsSymptom(line, 'missing-table'))) return undefined;
   // A migration is what fills the database. A probed start is compared with its base instead.
   const { essential, command } = task.spec.containers.find(({ name }) => name === container) ?? {};
-  if (!task.isProbed && !essential && /migrat/i.test(`${container} ${command}`)) return undefined;
+  if (!task.isProbed && !essential && namesMigration(container, command)) return undefined;
   return {
     text: describeEmptyDatabase(container),
     hint: suggestMigration(findPrintedKey(task, container)),

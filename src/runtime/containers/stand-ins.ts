@@ -1,13 +1,13 @@
 // Lists what a task gets here in place of what it gets on AWS.
 
 import type { ContainerDefinition } from '../../aws/task-runtime/index.ts';
+import { listEmptyDatabases } from './empty-databases.ts';
 import type {
   ContainerRuntimeState,
   ContainerTask,
   TaskStandIn,
   UnavailableDependency,
 } from './state.ts';
-import { listEmptyDatabases } from './state.ts';
 
 /** Lists the stand-ins of the latest task with the latest images of a service, even if it has stopped. */
 export function listStandIns(

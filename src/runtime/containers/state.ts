@@ -18,12 +18,10 @@ import {
 import {
   createHeap,
   createQueue,
-  DATA_HOST,
   type DueHeap,
   type EpochMs,
   type PreStartCommand,
   type Queue,
-  SERVERS,
   type StackId,
   type TaskId,
   type TestServer,
@@ -439,6 +437,8 @@ export interface ApplicationCall {
   readonly isTested?: true;
   /** Set if a trial task failed when it was refused: its last output. */
   readonly crash?: readonly string[];
+  /** Set if a trial task became healthy although the call would be refused. */
+  readonly isSurvived?: true;
 }
 
 export interface DenialTrial {
@@ -726,19 +726,4 @@ export function passesProbe({ probes }: ContainerTask, check: string): boolean {
 
 export function isOmitted({ dependencies }: ContainerTask, container: string): boolean {
   return dependencies?.unavailable.some((one) => one.omittedContainer === container) ?? false;
-}
-
-export function describeEmptyDatabase(container: string): string {
-  return `Container ${container} needs a table, and its local database is empty`;
-}
-
-/** After a preStart command, the user has stated what a database holds. */
-export function listEmptyDatabases({ dependencies, local = {} }: ContainerTask): readonly string[] {
-  if (Object.values(local).some(({ preStart }) => preStart)) return [];
-  const configured = Object.values(local).flatMap(({ servers = [] }) =>
-    servers.flatMap(({ engine, host }) => (SERVERS[engine].kind === 'mail' ? [] : host)),
-  );
-  return (
-    dependencies?.provided.filter((host) => DATA_HOST.test(host) || configured.includes(host)) ?? []
-  );
 }

@@ -9,9 +9,9 @@ import {
   namesEmptyVariable,
   showsProgramFault,
 } from './crash-evidence.ts';
+import { describeEmptyDatabase } from './empty-databases.ts';
 import { formatContainerEntry } from './format-entry.ts';
-import type { TaskStandIn } from './state.ts';
-import { type ContainerTask, describeEmptyDatabase } from './state.ts';
+import type { ContainerTask, TaskStandIn } from './state.ts';
 import { suggestServer } from './suggest-server.ts';
 
 interface ContainerFailure {

@@ -48,9 +48,8 @@ export function listObservedCalls(world: World): readonly ReplayedCall[] {
 }
 
 export function addCrash(call: ApplicationCall, trial: DenialTrial | undefined): ApplicationCall {
-  return trial?.crash && trial.actions.includes(call.action ?? '')
-    ? { ...call, crash: trial.crash }
-    : call;
+  if (!trial?.actions.includes(call.action ?? '')) return call;
+  return { ...call, ...(trial.crash ? { crash: trial.crash } : { isSurvived: true }) };
 }
 
 export function listRunningTasks(world: World, key: EnvironmentKey): readonly WorkloadSpec[] {

@@ -139,7 +139,9 @@ function describeDenials(
   const crash = calls.find((one) => one.crash)?.crash;
   const effect = crash
     ? 'A trial task got the access denied error that AWS returns, and failed.'
-    : 'The emulator answered, but AWS returns an access denied error, and the tasks fail unless the application handles it.';
+    : calls.every(({ isSurvived }) => isSurvived)
+      ? 'A trial task started without this permission, but whatever needs the call fails on AWS.'
+      : 'The emulator answered, but AWS returns an access denied error, and the tasks fail unless the application handles it.';
   return {
     code: 'AWS-CALL-DENIED',
     severity: crash ? 'error' : 'warning',

@@ -9,7 +9,7 @@ import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
 import type { CheckRequest, Outcome } from '../../../deploy/requests/index.ts';
 import { readScenario } from '../../../deploy/targets/targets.ts';
 import type { ResultDocument } from '../../../output/result/index.ts';
-import { isNewFault } from '../../../output/result/index.ts';
+import { isNewError, isNewFault } from '../../../output/result/index.ts';
 import type { SimulatedProject } from '../inspect/source.ts';
 import { type BaseRevision, listTemporaryPaths } from '../load/base-revision.ts';
 import { narrowToFaults } from '../select/partial-check.ts';
@@ -64,8 +64,10 @@ export const findCauses: ExplainStep = async ({ result, interrupted }, project) 
   if (loaded.project.stacks.length === 0 || faults.every((one) => one.constructPath))
     return { result: traced, interrupted };
   const { addCauses } = await import('./causes/add-causes.ts');
-  const narrowed = narrowToFaults(project, request);
-  return addCauses(traced, change, (index, focusedEnvironment) => {
+  // Only a printed result can do without the causes of the warnings that have a condition.
+  const skipsConditions = request.foldsRepeats === true && faults.some(isNewError);
+  const narrowed = { ...narrowToFaults(project, request), skipsConditions };
+  return addCauses(traced, { ...change, skipsConditions }, (index, focusedEnvironment) => {
     request.step?.(`Finding the edit that causes a fault (trial ${index + 1})`, 'status');
     return repeat(
       base,

@@ -16,8 +16,8 @@ import {
   SECOND_MS,
   type TaskId,
 } from '../../../base/common/index.ts';
+import { describeEmptyDatabase } from '../../containers/empty-databases.ts';
 import type { ContainerExit, TrackedTask } from '../../containers/index.ts';
-import { describeEmptyDatabase } from '../../containers/state.ts';
 import type { DockerContext } from '../../docker/index.ts';
 import type { Controller } from '../../loop/loop.ts';
 import { findPreStartDefinition, toPreStartStarter } from '../../loop/pre-start-tasks.ts';

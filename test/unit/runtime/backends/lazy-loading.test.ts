@@ -18,6 +18,7 @@ test('importing the library loads only the descriptors, state and plans of the c
     [
       'src/runtime/backends/docker/backend.ts',
       'src/runtime/backends/kubernetes/backend.ts',
+      'src/runtime/containers/empty-databases.ts',
       'src/runtime/containers/state.ts',
       'src/runtime/containers/task-plan.ts',
     ],

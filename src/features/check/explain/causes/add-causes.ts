@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { computeDigest, quoteShellWord } from '../../../../base/common/index.ts';
+import { hasExcuse } from '../../../../base/findings/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
 import { annotateFindings } from '../../../../deploy/documents/finding-list.ts';
 import { listReplacedResources } from '../../../../deploy/fixes/review.ts';
@@ -55,6 +56,8 @@ export interface Change {
   readonly head: ProjectFiles;
   readonly checks: readonly CheckedEnvironment[];
   readonly request: CheckRequest;
+  /** Set if the trials cannot show whether a warning with a condition remains. */
+  readonly skipsConditions?: boolean;
 }
 
 interface Search extends Change {
@@ -118,6 +121,7 @@ export async function addCauses(
   const roots = result.stacks.filter(({ parent }) => parent === null);
   const faults = result.diagnosis
     .filter((one) => isNewFault(one) && one.constructPath === undefined && !unseen.includes(one))
+    .filter((one) => !(change.skipsConditions && hasExcuse(one, 'condition')))
     .filter(
       (one) => !invalid.includes(findOwningStack(one, roots)) && !isOutageOfError(one, result),
     )

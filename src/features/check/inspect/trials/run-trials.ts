@@ -43,8 +43,9 @@ export async function runTrials({
   workspace,
   all,
   interrupted,
+  request,
 }: SimulatedProject): Promise<readonly Report[]> {
-  if (interrupted) return [];
+  if (interrupted || request.skipsConditions) return [];
   const reports: Report[] = [];
   for (const checked of all) {
     const { comparison } = checked;
