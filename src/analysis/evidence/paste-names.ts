@@ -2,6 +2,9 @@
 export interface PastedNames {
   readonly region: string | undefined;
   readonly stack: string | undefined;
+  /** That of the ARNs of its roles, services and stacks. */
+  readonly account: string | undefined;
+  readonly role: string | undefined;
   readonly cluster: string | undefined;
   readonly service: string | undefined;
   readonly task: string | undefined;
@@ -52,6 +55,8 @@ export function findNames(text: string): PastedNames {
       find(
         /:stack\/([A-Za-z][\w-]*)\/|(?:stack named|--stack-name|infrastructure (?:changes )?for stack) ([A-Za-z][\w-]*)/g,
       ) ?? findSetting('StackName|stack[-_]name|STACK_NAME'),
+    account: find(/arn:aws[\w-]{0,8}:(?:sts|iam|ecs|cloudformation):[a-z\d-]{0,30}:(\d{12}):/g),
+    role: find(/:(?:assumed-)?role\/([\w+=,.@-]{1,64})/g),
     cluster:
       find(
         /:(?:service|task)\/(\w[\w-]*)\/|:cluster\/(\w[\w-]*)|--cluster[ =](\w[\w-]*)(?![\w:-])/g,

@@ -1,3 +1,4 @@
+import { ACCOUNT_REFUSALS } from './account-refusals.ts';
 import type { Message } from './message.ts';
 
 /** Says that a service failed, but not why. */
@@ -6,6 +7,7 @@ export const SYMPTOM =
 
 /** The status reasons of resources, and the errors of API calls. */
 export const STATUS_REASONS: readonly Message[] = [
+  ...ACCOUNT_REFUSALS,
   {
     pattern: /^Essential container in task exited/,
     hint: "The message does not say why. The container's exit code and log do.",

@@ -17,6 +17,7 @@ import {
   type JsonObject,
   type JsonValue,
 } from '../../base/common/index.ts';
+import { identifySubject } from '../../base/findings/index.ts';
 import { buildRejectedOutcome } from '../../deploy/documents/rejection.ts';
 import { buildResultDocument, type DocumentParts } from '../../deploy/documents/result-document.ts';
 import { completeFindings } from '../../deploy/pipeline/pipeline.ts';
@@ -39,7 +40,7 @@ import { addLastLines } from './last-lines.ts';
 import { addNamedCauses } from './named-causes.ts';
 import { addNextCommand, adviseOnPaste, findAccountStep } from './paste-advice.ts';
 import { isFragment, type PastedText, restateFragment } from './paste-fragment.ts';
-import { ACCESS_MEMBER, addRecoveryCommands } from './recovery-commands.ts';
+import { ACCESS_MEMBER, addRecoveryCommands, markCertainFailures } from './recovery-commands.ts';
 import {
   type ExplainedService,
   focusOnDeployment,
@@ -202,9 +203,20 @@ export async function explainObservations(
     ),
     isUnread: paste?.isUnread === true,
   };
-  const { findings, ranked, checks, replays, assumptions } = isOpen
+  const { ranked, checks, replays, assumptions, ...checked } = isOpen
     ? await checkFiles(files, runs, observed, clues, { scenario, readFacts })
     : { findings: observed.findings, ranked: [], checks: [], replays: [], assumptions: [] };
+  // Only now is it known whether waiting can help.
+  const certain = markCertainFailures(stacks, ranked);
+  const waits = certain.every((one) => stacks.includes(one))
+    ? []
+    : addRecoveryCommands(complete, responses, target, certain).findings;
+  const findings = checked.findings.map(
+    (one) =>
+      (one.code === 'STACK-WAITS' &&
+        waits.find((other) => identifySubject(other) === identifySubject(one))) ||
+      one,
+  );
   const investigation = isOpen
     ? concludeInquiry({
         stacks: observed.stacks,

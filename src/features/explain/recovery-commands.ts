@@ -1,7 +1,13 @@
 import type { DescribeResponses } from '../../analysis/evidence/index.ts';
-import { assignToStack, type Finding, getPolicy } from '../../base/findings/index.ts';
+import {
+  assignToStack,
+  type Finding,
+  getPolicy,
+  isErrorFinding,
+} from '../../base/findings/index.ts';
 import type { DocumentParts } from '../../deploy/documents/result-document.ts';
 import { adviseOnExport } from './deletion-blockers.ts';
+import type { RankedFinding } from './files/rank-findings.ts';
 import { adviseOnHolding, selectHolding } from './managed-failures.ts';
 import type { StackExplanation } from './observed-diagnosis.ts';
 import {
@@ -16,6 +22,7 @@ import { adviseOnWait } from './recovery-in-progress.ts';
 import { adviseOnResource } from './recovery-resources.ts';
 import { adviseOnRestoring } from './recovery-services.ts';
 import { adviseOnTraffic } from './recovery-traffic.ts';
+import type { ServiceWait } from './recovery-waits.ts';
 
 /** The member of a saved response that holds the `profile` and `endpointUrl` it was read with. */
 export const ACCESS_MEMBER = 'ReadWith';
@@ -103,4 +110,32 @@ export function addRecoveryCommands(
     return hint && ['STACK-WAITS', 'STACK-BLOCKED', 'NO-HEALTHY-TARGET'].includes(code) ? 3 : 4;
   };
   return { ...result, findings: diagnosis.toSorted((a, b) => rank(a) - rank(b)) };
+}
+
+/** A deployment without a lasting task cannot succeed once its cause is confirmed. */
+export function markCertainFailures(
+  explanations: readonly StackExplanation[],
+  ranked: readonly RankedFinding[],
+): readonly StackExplanation[] {
+  const isCertain = (stackName: string, { wait, deployment }: ServiceWait): boolean =>
+    deployment.progress === 'faltering' &&
+    deployment.lastingTasks === 0 &&
+    ranked.some(
+      ({ fault, support, failure }) =>
+        support === 'confirmed' &&
+        fault.stackName === stackName &&
+        failure?.logicalId === wait.logicalId &&
+        isErrorFinding(fault),
+    );
+  return explanations.map((one) => {
+    const { result, waits = [] } = one;
+    if (!waits.some((own) => isCertain(result.stackName, own))) return one;
+    const marked = waits.map(
+      (own): ServiceWait =>
+        isCertain(result.stackName, own)
+          ? { ...own, deployment: { ...own.deployment, progress: 'stuck' } }
+          : own,
+    );
+    return { ...one, waits: marked };
+  });
 }

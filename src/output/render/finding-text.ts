@@ -147,7 +147,9 @@ export function renderProblem(problem: Problem, page: RenderContext): string[] {
   const { at, own, lineText } = locateFinding(finding, sources);
   const path =
     finding.cdkFix?.find((one) => at && one.appSource === at)?.constructPath ?? constructPath;
-  const resource = path ? omitResourceStep(path) : logicalId;
+  // A pasted text can leave the resource unknown.
+  const known = logicalId?.startsWith('<') ? null : logicalId;
+  const resource = path ? omitResourceStep(path) : known;
   const needsStack = namesStack && !resource?.startsWith(`${stackName}/`);
   const owner = [resource, needsStack && `stack ${stackName}`].filter(Boolean).join(' in ');
   const heading = [

@@ -26,6 +26,8 @@ export interface StackClues {
   /** The logical IDs of those that failed or are still in progress. */
   readonly unfinished: readonly string[];
   readonly serviceNames: readonly string[];
+  readonly account: string | undefined;
+  readonly role: string | undefined;
 }
 
 interface DeclaredResource extends NamedResource {
@@ -65,6 +67,8 @@ export function collectClues(
     operation?.waits.some(({ logicalId }) => logicalId === id) ?? false;
   return {
     stackName: stackName || names?.stack,
+    account: names?.account,
+    role: names?.role,
     resources: [...new Map(events.toReversed().map((one) => [one.logicalId, one])).values()],
     unfinished: events.flatMap(({ logicalId, status }) =>
       status.endsWith('_FAILED') || isAwaited(logicalId) ? logicalId : [],

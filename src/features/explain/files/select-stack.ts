@@ -10,6 +10,7 @@ import { openTargets, type StackTarget } from '../../../deploy/targets/targets.t
 import type { ResultDocument } from '../../../output/result/index.ts';
 import { matchesRedacted } from '../../account/index.ts';
 import { type CheckableStack, loadSingleStackCheck } from '../../check/index.ts';
+import { findNamedRole } from './denied-role.ts';
 import { findMismatch, type StackClues } from './match-stack.ts';
 
 export type StackSelection =
@@ -63,11 +64,7 @@ export async function selectStack(
         (given ? undefined : compareTemplates(target, deployed)),
     );
     const matching = candidates.filter((_, index) => mismatches[index] === undefined);
-    // CloudFormation starts the name of a service with that of its stack.
-    const prefixed = matching.filter(({ target }) =>
-      clues.serviceNames.some((name) => name.startsWith(`${target.stackName}-`)),
-    );
-    const fitting = prefixed.length > 0 ? prefixed : matching;
+    const fitting = preferNamed(matching, clues);
     const [stack, other] = fitting;
     if (stack && !other) return { kind: 'selected', stack };
     if (other) {
@@ -88,6 +85,25 @@ export async function selectStack(
     if (!(error instanceof UserError)) throw error;
     return reject(`Cannot check ${place}: ${error.message}`);
   }
+}
+
+/** Keeps the stacks that the evidence points to. A clue that fits none of them rejects none. */
+function preferNamed(
+  stacks: readonly CheckableStack[],
+  { serviceNames, role, account }: StackClues,
+): readonly CheckableStack[] {
+  const tests: readonly ((target: StackTarget) => boolean)[] = [
+    // CloudFormation starts a generated name with that of its stack.
+    ({ stackName }) => serviceNames.some((name) => name.startsWith(`${stackName}-`)),
+    (target) => role !== undefined && findNamedRole(role, target) !== undefined,
+    ({ stackName }) => role?.startsWith(`${stackName}-`) === true,
+    ({ place, unsetEnvFields }) =>
+      place.accountId === account && !unsetEnvFields?.includes('accountId'),
+  ];
+  return tests.reduce((left, test) => {
+    const named = left.filter(({ target }) => test(target));
+    return named.length > 0 ? named : left;
+  }, stacks);
 }
 
 function compareTemplates(

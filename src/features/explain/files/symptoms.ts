@@ -239,6 +239,8 @@ export function compareSymptoms(
   return isDistinct && isShown && hasSameObject(fault, observed) ? 'confirmed' : 'consistent';
 }
 
+const OBJECT_NAME = /(?::secret:|:parameter\/|:repository\/|\.amazonaws\.com\/)([\w/.]+)/;
+
 /** Whether both are about the same step of a start, and the same secret, parameter or repository. */
 function hasSameObject(fault: Finding, observed: Finding): boolean {
   if (!preventsStart(fault)) return true;
@@ -246,10 +248,10 @@ function hasSameObject(fault: Finding, observed: Finding): boolean {
   const [step, other] = [expected, actual].map(
     (text) => parseStartStep(text.replace(/^.*?(?=CannotPull)/s, ''))?.destination,
   );
-  const name = /(?::secret:|:parameter\/|:repository\/|\.amazonaws\.com\/)([\w/.]+)/.exec(
-    expected,
-  )?.[1];
-  return (!step || step === other) && (!name || actual.includes(name));
+  const [name, named] = [expected, actual].map((text) => OBJECT_NAME.exec(text)?.[1]);
+  // A route serves every object. For another fault, an object without a name is not the named one.
+  const isSame = name ? actual.includes(name) : !named || fault.code === 'TASK-CANNOT-REACH';
+  return (!step || step === other) && isSame;
 }
 
 /** Many messages share a shorter phrase, such as "does not exist". */
@@ -306,7 +308,7 @@ export function predictsMessage(fault: Finding, observed: Finding): boolean {
   if (isErrorFinding(fault)) return false;
   // The words can be the same for another key of a secret.
   const [key, named] = [fault, observed].map((one) => readDetails(one).jsonKey);
-  if (named !== undefined && key !== named) return false;
+  if (key !== named) return false;
   const reported = joinEvidence(observed).toLowerCase();
   const quoted = [...(fault.hint ?? '').matchAll(/"([^"]+)"/g)].map(([, text = '']) => text);
   return [fault.message ?? '', ...quoted]

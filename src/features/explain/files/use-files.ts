@@ -20,6 +20,7 @@ import {
   redactSource,
   type TreeExplanation,
 } from '../explain-tree.ts';
+import { adviseOnDeniedCall } from './denied-role.ts';
 import { adviseOnOmitted, findOmittedProperty, tryEarlierVersions } from './earlier-version.ts';
 import { collectClues, findMismatch } from './match-stack.ts';
 import { mergeFindings, rankCheckedFiles } from './merge-findings.ts';
@@ -230,7 +231,9 @@ export async function checkFiles(
     );
   }
   const merged = mergeFindings(findings, ranked).map((one) =>
-    selection.kind === 'selected' ? adviseOnOmitted(one, selection.stack.target) : one,
+    selection.kind === 'selected'
+      ? adviseOnDeniedCall(adviseOnOmitted(one, selection.stack.target), selection.stack.target)
+      : one,
   );
   const knowsRoutes = replays.some((one) => one.knowsRoutes);
   return {

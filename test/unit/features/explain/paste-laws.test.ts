@@ -212,3 +212,30 @@ test('beside a response, the error of a tool is quoted and is not the cause', as
     assert.ok(result.diagnosis.every(({ title }) => !title.startsWith('Docker')));
   }
 });
+
+const REFUSALS = [
+  [
+    'The specified backup retention period exceeds the maximum available to free tier customers. To remove all limitations, upgrade your account plan.',
+    /BackupRetentionPeriod to 1/,
+  ],
+  ["This instance size isn't available with free plan accounts.", /db\.t4g\.micro/],
+  [
+    'To use Aurora clusters with free plan accounts you need to set WithExpressConfiguration.',
+    /paid plan/,
+  ],
+  ['The specified instance type is not eligible for Free Tier.', /free-tier-eligible/],
+  [
+    'This AWS account currently does not support creating load balancers. For more information, please contact AWS Support.',
+    /AWS Support/,
+  ],
+  [
+    "Access denied for operation 'AWS::CloudFront::Distribution': Your account must be verified before you can add new CloudFront resources.",
+    /No change to the template or to a policy/,
+  ],
+] as const;
+
+for (const [message, advice] of REFUSALS)
+  test(`a refusal of a new account is known: ${message.slice(0, 50)}`, async (t) => {
+    const event = `Part | CREATE_FAILED | Resource handler returned message: "${message} (Status Code: 400)" (RequestToken: 0a1b, HandlerErrorCode: InvalidRequest)`;
+    for (const text of [message, event]) assert.match(await explain(t, text), advice, text);
+  });

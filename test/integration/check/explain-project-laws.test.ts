@@ -1,0 +1,158 @@
+// Laws: what AWS or a log has said stands, whatever the project suggests and whichever outcome is beside it.
+
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { explainEvidence } from '../../../src/features/index.ts';
+import { createTempDir } from '../../support/command.ts';
+import { createChooser } from '../../support/generated-project.ts';
+import { writeFiles } from './sample-project.ts';
+
+const SECRET = 'arn:aws:secretsmanager:eu-west-1:111122223333:secret:signing-AbCdEf';
+const EXITED = 'Essential container in task exited';
+const deny = (
+  role: string,
+  account = '111122223333',
+  why = 'no identity-based policy allows the secretsmanager:GetSecretValue action',
+) =>
+  `${EXITED}\nAccessDeniedException: User: arn:aws:sts::${account}:assumed-role/${role}/0a9b is not authorized to perform: secretsmanager:GetSecretValue on resource: ${SECRET} because ${why}`;
+const CAUSES = [
+  [
+    `ResourceInitializationError: unable to pull secrets or registry auth: execution resource retrieval failed: unable to retrieve secret from asm: service call has been retried 1 time(s): retrieved secret from Secrets Manager did not contain json key UI_USER`,
+    /UI_USER/,
+  ],
+  [
+    'CannotPullContainerError: pull image manifest has been retried 1 time(s): failed to resolve ref docker.io/shop/ink:9: not found',
+    /ink:9/,
+  ],
+  [
+    '(service Web) (port 80) is unhealthy in (target-group ink) due to (reason Health checks failed with these codes: [401]).',
+    /401/,
+  ],
+  [
+    `${EXITED}\nTraceback (most recent call last):\nModuleNotFoundError: No module named 'press'`,
+    /'press'/,
+  ],
+  [deny('Dev-App-TaskRole-Zx81kQ2wE3rT'), /GetSecretValue/],
+] as const;
+const RANKS = ['unknown', 'likely', 'found'];
+const OUTCOMES = [
+  `Resource handler returned message: "Error occurred during operation 'ECS Deployment Circuit Breaker was triggered'." (RequestToken: 0a1b, HandlerErrorCode: GeneralServiceException)`,
+  '(service Web) is unable to consistently start tasks successfully.',
+  '(service Web) (deployment ecs-svc/123) deployment failed: tasks failed to start.',
+];
+const FAULTS = [
+  {},
+  { HealthCheck: { Command: ['CMD', 'CMD-SHELL true'] } },
+  { Secrets: [{ Name: 'URL', ValueFrom: { 'Fn::Join': ['', [{ Ref: 'Login' }, ':url::']] } }] },
+  {
+    LogConfiguration: {
+      LogDriver: 'awslogs',
+      Options: {
+        'awslogs-group': 'ink',
+        'awslogs-region': 'eu-west-1',
+        'awslogs-stream-prefix': 'ink',
+      },
+    },
+  },
+];
+
+function writeStack(container: object = {}): string {
+  const Statement = [
+    {
+      Effect: 'Allow',
+      Principal: { Service: 'ecs-tasks.amazonaws.com' },
+      Action: 'sts:AssumeRole',
+    },
+  ];
+  const role = { 'Fn::GetAtt': ['TaskRole', 'Arn'] };
+  const Resources = {
+    Cluster: { Type: 'AWS::ECS::Cluster' },
+    Login: { Type: 'AWS::SecretsManager::Secret', Properties: { SecretString: '{"user":"ink"}' } },
+    TaskRole: { Type: 'AWS::IAM::Role', Properties: { AssumeRolePolicyDocument: { Statement } } },
+    Task: {
+      Type: 'AWS::ECS::TaskDefinition',
+      Properties: {
+        RequiresCompatibilities: ['FARGATE'],
+        NetworkMode: 'awsvpc',
+        Cpu: '256',
+        Memory: '512',
+        TaskRoleArn: role,
+        ExecutionRoleArn: role,
+        ContainerDefinitions: [{ Name: 'ink', Image: 'shop/ink:9', ...container }],
+      },
+    },
+    Web: {
+      Type: 'AWS::ECS::Service',
+      Properties: {
+        Cluster: { Ref: 'Cluster' },
+        LaunchType: 'FARGATE',
+        TaskDefinition: { Ref: 'Task' },
+        NetworkConfiguration: {
+          AwsvpcConfiguration: { AssignPublicIp: 'ENABLED', Subnets: ['subnet-0123456789abcdef0'] },
+        },
+      },
+    },
+  };
+  return JSON.stringify({ Resources }, null, 1);
+}
+
+async function explain(t: TestContext, text: string, files = {}, template?: string) {
+  const directory = writeFiles(createTempDir(t), { ...files, 'paste.txt': text });
+  const options = template ? { template: join(directory, template) } : { project: false };
+  return (await explainEvidence({ evidence: [join(directory, 'paste.txt')], ...options })).result;
+}
+
+for (const [seed, [text, cause]] of CAUSES.entries())
+  test(`neither a project nor an outcome removes or lowers a stated cause (seed ${seed})`, async (t) => {
+    const { one } = createChooser(seed);
+    const alone = await explain(t, text);
+    const assertStated = ({ investigation, diagnosis }, label: string) => {
+      assert.ok(
+        RANKS.indexOf(investigation?.cause) >= RANKS.indexOf(alone.investigation?.cause),
+        label,
+      );
+      const errors = diagnosis.filter(({ severity }) => severity === 'error');
+      assert.match(JSON.stringify(errors[0]), cause, label);
+    };
+    assert.notEqual(alone.investigation?.cause, 'unknown');
+    assertStated(alone, 'alone');
+    for (const outcome of OUTCOMES)
+      assertStated(await explain(t, one([`${outcome}\n${text}`, `${text}\n${outcome}`])), outcome);
+    for (const fault of FAULTS)
+      assertStated(
+        await explain(t, text, { 'web.json': writeStack(fault) }, 'web.json'),
+        JSON.stringify(fault),
+      );
+  });
+
+test('the role or the account of a denial selects its stack, and the role gets the grant', async (t) => {
+  const toArtifact = (account: string) => ({
+    type: 'aws:cloudformation:stack',
+    environment: `aws://${account}/eu-west-1`,
+    properties: { templateFile: 'app.template.json' },
+  });
+  const artifacts = {
+    'Dev-App': toArtifact('111122223333'),
+    'Prod-App': toArtifact('444455556666'),
+  };
+  const files = {
+    'out/manifest.json': JSON.stringify({ version: '36.0.0', artifacts }),
+    'out/app.template.json': writeStack(),
+  };
+  const find = async (text: string) => (await explain(t, text, files, 'out')).diagnosis[0];
+  const generated = await find(deny('Prod-App-TaskRole-Zx81kQ2wE3rT', '999988887777'));
+  assert.deepEqual([generated.stackName, generated.logicalId], ['Prod-App', 'TaskRole']);
+  assert.match(generated.hint, /Action: secretsmanager:GetSecretValue, Resource: "arn:.*signing/);
+  const outside = await find(deny('shared', '444455556666'));
+  assert.equal(outside.stackName, 'Prod-App');
+  assert.doesNotMatch(outside.hint, /TaskRole/);
+  const bounded = await find(
+    deny(
+      'Dev-App-TaskRole-Zx81kQ2wE3rT',
+      undefined,
+      'no permissions boundary allows the secretsmanager:GetSecretValue action',
+    ),
+  );
+  assert.doesNotMatch(bounded.hint, /Effect: Allow/);
+});
