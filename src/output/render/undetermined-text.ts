@@ -4,7 +4,7 @@ import type { ResultDocument, StackResult } from '../result/index.ts';
 const REASONS: ReadonlyMap<string, string> = new Map([
   ['VALUE-INVENTED', 'the failure rests on a guess, and may not occur with the real value'],
   ['ENGINE-LOST', 'the connection to the container runtime was lost'],
-  ['ONLY-HERE', 'a problem on this machine stopped a task, which says nothing about AWS'],
+  ['ONLY-HERE', 'a task failed here, and what differs from AWS can be the cause'],
   ['IMAGE-BUILD-UNAVAILABLE', 'an image cannot be built on this machine'],
   ['IMAGE-PLACEHOLDER', 'a container has a placeholder instead of its image'],
   ['START-NOT-CHECKED', 'a service does not start here, which may not be due to the change'],

@@ -22,6 +22,14 @@ interface Setting {
 
 const VARIABLE_LISTS = ['Environment', 'RuntimeEnvironmentVariables'];
 const COMMANDS = ['Command', 'EntryPoint', 'StartCommand'];
+const SERVER_TYPE = /^AWS::(RDS|DocDB|ElastiCache)::/;
+const SERVER_SETTINGS = [
+  'MasterUsername',
+  'MasterUserPassword',
+  'DBName',
+  'DatabaseName',
+  'AuthToken',
+];
 const INPUTS: readonly Origin['input'][] = [
   'parameter',
   'export',
@@ -36,11 +44,13 @@ export function listInventedValues(
   world: World,
   { spec, local }: Pick<ContainerTask, 'spec' | 'local'>,
 ): readonly UnavailableDependency[] {
+  const real = listServerParameters(world);
   return traceSettings(world, spec).flatMap(({ container, variable, inputs }) =>
     variable && local?.[container.name]?.testVariables.includes(variable)
       ? []
       : inputs.filter(isInventedInput).flatMap(({ origin, stackName }) => {
-          if (origin === undefined) return [];
+          if (origin === undefined || (origin.input === 'parameter' && real.includes(origin.name)))
+            return [];
           const { model } =
             listAllStacks([world]).findLast((one) => one.stackName === stackName) ?? {};
           const isRealValue =
@@ -50,6 +60,23 @@ export function listInventedValues(
             ...(isRealValue && { isRealValue }),
           };
         }),
+  );
+}
+
+/** Lists the invented parameters that are the real login or name of a local database or cache. */
+function listServerParameters(world: World): readonly string[] {
+  const stacks = listAllStacks([world]).filter(({ deletedAtMs }) => deletedAtMs === null);
+  const models: StackModels = new Map(stacks.map(({ stackName, model }) => [stackName, model]));
+  return stacks.flatMap(({ stackName, model }) =>
+    Object.values(model.resources)
+      .filter(({ type }) => SERVER_TYPE.test(type))
+      .flatMap(({ logicalId, properties }) =>
+        SERVER_SETTINGS.filter((name) => Object.hasOwn(properties, name)).flatMap((name) =>
+          traceValue(models, stackName, ['Resources', logicalId, 'Properties', name]),
+        ),
+      )
+      .filter((one) => isInventedInput(one) && !one.isCondition)
+      .flatMap(({ origin }) => (origin?.input === 'parameter' ? origin.name : [])),
   );
 }
 

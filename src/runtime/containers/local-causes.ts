@@ -68,7 +68,7 @@ export function findMissingDependency(
   const [first, ...rest] = all
     .filter(isSuspect)
     .filter((one) => explainsOutput(one, logTail, definition, hasExited))
-    .toSorted((a, b) => isNamed(b) - isNamed(a))
+    .toSorted((a, b) => isNamed(b) - isNamed(a) || Number(isMadeUp(a)) - Number(isMadeUp(b)))
     .filter(
       (one) =>
         (one.container ?? container) === container &&
@@ -86,17 +86,31 @@ export function findMissingDependency(
   const key = findPrintedKey({ ...(local && { local }), ...(isProbed && { isProbed }) }, container);
   const standIns = definition ? toStandIns([first, ...rest], definition) : [];
   const entry = key && suggestEntry(key, standIns, logTail);
+  const server = suggestServer(key, standIns, logTail);
+  const isUnexplained =
+    !isShown && isMadeUp(first) && listUsedStandIns(quoteError(logTail), standIns).length === 0;
+  const madeUp = [...new Set([first, ...rest].map((one) => one.placeholder?.variable ?? one.name))];
   return {
     text: `Container ${container} depends on ${first.name}, which is not available locally: ${first.reason}${also}`,
     hint:
-      suggestServer(key, standIns, logTail) ??
+      server ??
       [!isShown && 'The output does not show whether that is the cause.', first.hint, entry]
         .filter(Boolean)
         .join(' '),
+    ...(isUnexplained &&
+      !server && {
+        text: `The cause is unknown. The output names none of the values that container ${container} gets only here: ${madeUp.join(', ')}`,
+        hint: ['Correct what the output names.', entry].filter(Boolean).join(' '),
+      }),
     ...(!isShown && unshown),
     isDoubt: true,
     ...([first, ...rest].some((one) => one.explainsAnyCheck) && { explainsAnyCheck: true }),
   };
+}
+
+/** A withheld address has no placeholder, and its client fails in its own way. */
+function isMadeUp({ placeholder, isWithheld }: UnavailableDependency): boolean {
+  return placeholder !== undefined && !isWithheld;
 }
 
 /**

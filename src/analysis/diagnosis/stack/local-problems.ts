@@ -5,7 +5,7 @@ import { locateResource } from '../context.ts';
 
 /** Reports a service that failed because of this machine, which says nothing about AWS. */
 export function createLocalProblemFinding(
-  { text, hint, reason, atMs, hasRun, errors = [] }: LocalProblemEvent,
+  { text, hint, reason, atMs, hasRun, isDoubt, errors = [] }: LocalProblemEvent,
   logicalId: LogicalId,
   source: SourceSpan | undefined,
   runtime?: string,
@@ -15,7 +15,7 @@ export function createLocalProblemFinding(
     code: 'ONLY-HERE',
     severity: 'error',
     logicalId,
-    title: `${logicalId} cannot ${hasRun ? 'keep running' : 'start'} ${place}`,
+    title: `${logicalId} ${isDoubt ? 'does not' : 'cannot'} ${hasRun ? 'keep running' : 'start'} ${isDoubt ? 'here, where its inputs differ from those on AWS' : place}`,
     where: locateResource(source, logicalId),
     evidence: [
       { source: 'task', atMs, text: reason },

@@ -9,7 +9,7 @@ import { findStack } from '../../../cloudformation/engine/index.ts';
 import { listDockerfileChoices } from '../../../deploy/checks/placeholder-images.ts';
 import { asksForNoTasks, findWantedScale } from '../../../deploy/containers/scaled-services.ts';
 import { findActiveService } from '../../../deploy/outcomes/stack-services.ts';
-import { extendCommand } from '../../../deploy/pipeline/next-step.ts';
+import { extendCommand, rewriteCommand } from '../../../deploy/pipeline/next-step.ts';
 import { canWaive } from '../../../deploy/pipeline/policy/first-creation.ts';
 import { type DeployContext, findSavedSettings } from '../../../deploy/planning/plan-stacks.ts';
 import type { DockerProject } from '../../../deploy/targets/open-app.ts';
@@ -167,6 +167,11 @@ export function proposeAfterSuccess(
   const { world } = tx.session('docker');
   const stacks = targets.flatMap((one) => findStack(world.engine, one.place, one.stackName) ?? []);
   const containers = listSetupContainers(world, stacks, tx.worlds, known);
+  // Beside a service with tasks, one without can be off on purpose.
+  const idle = listIdleServices(context, { world, containers }, []).filter(
+    (one) => !one.isForeseen,
+  );
+  const last = targets.at(-1);
   return toSetupStep(
     project,
     [
@@ -174,8 +179,9 @@ export function proposeAfterSuccess(
       ...listEdgeObstacles(world, project, result, false),
       ...listAddressObstacles({ world, containers }, world),
       ...listUnattachedServices(world, stacks),
+      ...idle,
     ],
-    () => undefined,
+    (words) => (last && idle.length > 0 ? rewriteCommand(context.request, last, words) : undefined),
   );
 }
 
@@ -354,7 +360,7 @@ function listUnstartedServers({ docker }: World): readonly Obstacle[] {
 
 function listIdleServices(
   { request }: DeployContext,
-  { world, containers }: SetupFacts,
+  { world, containers }: Pick<SetupFacts, 'world' | 'containers'>,
   unavailable: readonly MissingImage[],
 ): readonly Obstacle[] {
   const lacksImage = ({ definition: { name, image, essential } }: SetupContainer): boolean =>

@@ -125,7 +125,9 @@ async function runSmokeTest(
     // A script can read any output. A command that has its URL shows which ones it reads.
     const mayLack = withheld.length > 0 && (!usesUrl || command.includes('OUTPUT'));
     const hints = [
-      ...(end.status === 'failed' ? [...describeTestUrl(stacks), ...listHints(world)] : []),
+      ...(end.status === 'failed'
+        ? [...describeTestUrl(stacks, end.output ?? []), ...listHints(world)]
+        : []),
       ...(end.status !== 'passed' && mayLack ? [`${lack}.`] : []),
     ];
     const shown = end.status === 'passed' ? [] : logs.filter(({ lines }) => lines.length > 0);

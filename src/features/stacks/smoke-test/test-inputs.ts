@@ -93,7 +93,10 @@ function listTestUrls(deployed: readonly DeployedStack[]): readonly TestUrl[] {
 }
 
 /** Says what the URL of a failed test leads to, if that is in doubt. */
-export function describeTestUrl(deployed: readonly DeployedStack[]): readonly string[] {
+export function describeTestUrl(
+  deployed: readonly DeployedStack[],
+  output: readonly string[],
+): readonly string[] {
   const [own, ...rest] = listTestUrls(deployed);
   if (own === undefined) return [];
   const others = rest.filter(
@@ -106,7 +109,9 @@ export function describeTestUrl(deployed: readonly DeployedStack[]): readonly st
   const entry = others.find(({ isCalled }) => !isCalled) ?? others[0];
   const reason = own.isCalled && !entry?.isCalled ? ', which no other service calls' : '';
   return [
+    // Beside a group with a service, an idle one explains only its own status.
     own.emptyGroups[0] &&
+      (!own.leadsToService || output.some((line) => /\b503\b/.test(line))) &&
       `No service has the target group ${own.emptyGroups.join(' or ')}, so ${own.logicalId} answers its requests with 503. Deploy the stack that has its service, or add the group to the LoadBalancers of a service.`,
     !own.leadsToService &&
       !own.emptyGroups[0] &&
