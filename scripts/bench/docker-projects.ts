@@ -65,7 +65,7 @@ services:
     image: postgres:16
     environment: { POSTGRES_PASSWORD: test, POSTGRES_DB: shop }
     healthcheck: { test: pg_isready -h 127.0.0.1, start_period: 60s, start_interval: 250ms }
-  cache: { image: 'redis:7' }
+  cache: { image: 'redis:7.0' }
   aws: { image: '${MOTO_IMAGE}', init: true }
   queue:
     <<: *app

@@ -99,6 +99,7 @@ export const SUITES = {
         'way-back',
         'known-harm',
         'same-project',
+        'weak-references',
       ),
       'test/simulation/recovery',
       'test/simulation/ahead-of-aws',
@@ -107,7 +108,13 @@ export const SUITES = {
       'test/simulation/provisional-stacks',
       'test/simulation/affected-stacks',
       'test/integration/ecs/troubleshooting',
-      ...under('test/integration/', 'account/combined', 'agreeing-guesses', 'growing-capacity'),
+      ...under(
+        'test/integration/',
+        'account/combined',
+        'account/linked-stacks',
+        'agreeing-guesses',
+        'growing-capacity',
+      ),
     ],
     stages: [
       QUICK,

@@ -232,6 +232,7 @@ export interface WorldScenario {
     readonly parameters?: ByName<string>;
     readonly ssm?: ByName<string>;
     readonly tags?: ByName<string>;
+    readonly name?: string;
     readonly template: string;
     readonly nested?: ByName<string>;
     readonly resources?: ByName<string>;

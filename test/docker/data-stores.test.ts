@@ -149,7 +149,7 @@ Outputs:
 describe('data stores in containers', { concurrency: 2 }, () => {
   before(async () => {
     await buildStandIn('postgres', 'postgres:15', CLIENT);
-    await buildStandIn('redis', 'redis:7');
+    await buildStandIn('redis', 'redis:7.0');
     await buildStandIn('mariadb', MYSQL);
   });
 

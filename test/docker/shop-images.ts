@@ -17,7 +17,7 @@ export async function buildShopImages(): Promise<void> {
     await Promise.all([
       buildStandIn(context, 'python:3.13-slim'),
       buildStandIn('postgres', 'postgres:16'),
-      buildStandIn('redis', 'redis:7'),
+      buildStandIn('redis', 'redis:7.0'),
       buildStandIn('moto', MOTO_IMAGE),
       buildStandIn('haproxy', HAPROXY_IMAGE),
     ]);

@@ -50,7 +50,7 @@ describe('the authorities of a container', { concurrency: 2 }, () => {
   before(async () => {
     await ensureStandIn('moto', MOTO_IMAGE);
     await ensureStandIn('postgres', 'postgres:15');
-    await ensureStandIn('redis', 'redis:7');
+    await ensureStandIn('redis', 'redis:7.0');
   });
 
   for (const used of [

@@ -83,8 +83,11 @@ const fetchText = (url: string) =>
 
 describe('backing services in pods', { concurrency: 2 }, () => {
   before(async () => {
-    await Promise.all([buildStandIn('postgres', 'postgres:16'), buildStandIn('redis', 'redis:7')]);
-    await mirrorImages('postgres:16', 'redis:7');
+    await Promise.all([
+      buildStandIn('postgres', 'postgres:16'),
+      buildStandIn('redis', 'redis:7.0'),
+    ]);
+    await mirrorImages('postgres:16', 'redis:7.0');
   });
 
   test('servers, files and names answer, survive an eviction, and follow their policies', async (t) => {

@@ -33,7 +33,7 @@ async function assertDeletesEverything(cli: KubernetesCli): Promise<void> {
 describe('templates/shop', { concurrency: 2 }, () => {
   before(async () => {
     await Promise.all([buildShopImages(), synthesizeShop()]);
-    await mirrorImages('postgres:16', 'redis:7', MOTO_IMAGE);
+    await mirrorImages('postgres:16', 'redis:7.0', MOTO_IMAGE);
   });
   after(removeAssembly);
 

@@ -29,6 +29,7 @@ import { unfilledLiteralRule } from './rules/cloudformation/unfilled-literal.ts'
 import { unlistedTypeRule } from './rules/cloudformation/unlisted-type.ts';
 import { listedAuthorizationRule } from './rules/cloudfront/listed-authorization.ts';
 import { emptyRepositoryRule } from './rules/ecr/empty-repository.ts';
+import { layerEndpointRule } from './rules/ecr/layer-endpoint.ts';
 import { disputedRequestRule } from './rules/ecs/disputed-request.ts';
 import { emptyStrategyRule } from './rules/ecs/empty-strategy.ts';
 import { exitingImageRule } from './rules/ecs/exiting-image.ts';
@@ -116,6 +117,7 @@ export const LINT_RULES: readonly LintRule[] = [
   gatewayAssociationRule,
   gatewayDefaultsRule,
   dnsHostnamesRule,
+  layerEndpointRule,
   missingDependencyRule,
   literalPrincipalRule,
   literalConditionRule,

@@ -35,9 +35,10 @@ export function isAllowedByResourcePolicy(
 export function evaluateEndpointPolicy(
   document: JsonValue,
   { action, resource }: ApiCall,
+  keys: { readonly [key: string]: string } = {},
 ): PolicyMatch {
   const policies = [parseIamPolicy('endpoint policy', null, { document }, ['document'])];
-  const request = { action, resources: [resource], context: toConditionKeys({}) };
+  const request = { action, resources: [resource], context: toConditionKeys(keys) };
   const matchPrincipal = (statement: JsonObject) =>
     matchAnyPrincipal(statement) === 'yes' ? 'yes' : 'maybe';
   return matchAll([

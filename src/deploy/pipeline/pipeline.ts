@@ -7,6 +7,7 @@ import { addMissingValueNotes } from '../checks/aws-calls/missing-values.ts';
 import { addTrafficWarnings } from '../checks/blocked-traffic.ts';
 import { checkBuildPlatforms } from '../checks/build-platforms.ts';
 import { addCacheWarnings } from '../checks/cache-warnings.ts';
+import { explainConditionalVariables } from '../checks/conditional-variables.ts';
 import { addConnectionWarnings } from '../checks/connections.ts';
 import { addEdgeWarnings } from '../checks/edges.ts';
 import { offerDockerfiles } from '../checks/failed-pulls.ts';
@@ -22,6 +23,7 @@ import { addJobFindings } from '../checks/one-off-tasks.ts';
 import { addPlaceholderImages, addUnbuiltImageNotes } from '../checks/placeholder-images.ts';
 import { addPlanWarnings } from '../checks/plan-warnings.ts';
 import { addResourceAccessWarnings, omitObservedAccess } from '../checks/resource-access/index.ts';
+import { addStaleReferences } from '../checks/stale-references.ts';
 import { addTestedExits } from '../checks/tested-exits.ts';
 import { addSecretWarnings } from '../checks/unfilled-secrets.ts';
 import { addUndeployedImageWarnings, addUnusedImageWarnings } from '../checks/unused-images.ts';
@@ -87,6 +89,7 @@ const PIPELINE = {
   // These need the deployed stacks, so they precede `--rm`. Predictions and trials repeat them.
   inspect: {
     'next-tasks': addNextTaskWarnings,
+    'stale-references': addStaleReferences,
     'resource-access': addResourceAccessWarnings,
     traffic: forEachStack(addTrafficWarnings),
     edges: forEachStack(addEdgeWarnings),
@@ -111,6 +114,7 @@ const PIPELINE = {
     'unused-images': addUnusedImageWarnings,
     'undeployed-images': forEachStack(addUndeployedImageWarnings),
     'tested-exits': forEachStack(addTestedExits),
+    'conditional-variables': forEachStack(explainConditionalVariables),
     'pull-through-cache': forEachStack(addCacheWarnings),
     'unfilled-secrets': forEachStack(addSecretWarnings),
     'helper-scripts': forEachStack(addHelperScriptWarnings),

@@ -204,6 +204,7 @@ function compileRequest(
   const inputs: CompileInputs = {
     ...place,
     stackName,
+    ...(target.ownName && { ownName: target.ownName }),
     stackId,
     parameters: target.parameters,
     invent: options.invent,

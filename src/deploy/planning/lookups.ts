@@ -152,7 +152,16 @@ export function createLookups(
     stackOutput(output) {
       const key = `output ${output.stackName}.${output.outputName}`;
       const [found, value] = [findStackOutput(output, worlds, pending), baseValues[key]];
-      if (typeof found === 'string') return value === undefined ? found : { value };
+      if (typeof found === 'string') {
+        // The name of an export cannot have a period, so `exports` also has the outputs of outside stacks.
+        const name = `${output.stackName}.${output.outputName}`;
+        const isOutside =
+          found === 'no-stack' && toEnvironmentKey(output) === toEnvironmentKey(place);
+        const known =
+          (isOutside ? getOwnMember(account?.exports, name)?.toString() : undefined) ?? value;
+        if (known !== undefined) return { value: known };
+        return isOutside && isMissing('exports')(name) ? 'no-output' : found;
+      }
       if (!hasPendingToken(found.value)) noteUpdateRead(world, key, found.value);
       return found;
     },

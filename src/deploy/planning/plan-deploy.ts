@@ -34,6 +34,7 @@ import { openNestedTarget } from '../targets/nested-template.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { needsRecreation } from '../workspace/stored-parameters.ts';
 import { validateBlueGreenHooks } from './blue-green.ts';
+import { describeSkippedStack, isSkippedByCdk } from './cdk-skip.ts';
 import { type CheckedStack, checkRequest, type PlanOptions } from './check-request.ts';
 import { type EarlierState, readEarlierState } from './earlier-state.ts';
 import { listLeftovers } from './leftovers.ts';
@@ -61,6 +62,8 @@ export interface StackPlan extends CheckedStack {
   /** Earlier releases stored the warnings of the plan rules with those about the request. */
   readonly hasAllWarnings?: true;
   readonly earlier?: EarlierState;
+  /** Set if `cdk deploy` skips the stack, although its references have other values now. */
+  readonly isSkipped?: true;
 }
 
 /** Maps a step to its ChangeSetType (CloudFormation rule C1). */
@@ -133,6 +136,11 @@ export function planDeploy(
     countChanges(changeSet, desired.model) + nested.filter((id) => !certain.includes(id)).length;
   const step = isUnchanged(existing, desired.model, target, changes) ? 'nothing' : 'update';
   const earlier = readEarlierState(world, existing);
+  if (step === 'update' && isSkippedByCdk(world, existing, target, desired.model)) {
+    const assumptions = [...checked.assumptions, describeSkippedStack(target.stackName)];
+    const nothing = { step: 'nothing', changeSet: [], changes: 0, isSkipped: true } as const;
+    return { ...checked, ...nothing, existing, assumptions, earlier };
+  }
   return { ...checked, ...found, existing, step, changes, earlier };
 }
 

@@ -26,6 +26,11 @@ export function getDeployedParameters(world: JsonObject, stackName: string) {
   return toStringMap(getMember(findDeployedStack(world, stackName), 'parameters'));
 }
 
+export function readOwnName(deployed: JsonValue | undefined): Pick<StackTarget, 'ownName'> {
+  const ownName = getMember(deployed, 'name');
+  return typeof ownName === 'string' ? { ownName } : {};
+}
+
 /** Drops each guessed parameter value for which the deployed stack has a real one. */
 export function preferDeployedValues<Target extends StackTarget>(
   target: Target,
@@ -57,6 +62,7 @@ export function openDeployedTarget(head: StackTarget, deployed: JsonValue): Stac
   const text = restoreCharacters(String(getMember(deployed, 'template')), head.template);
   return keepDeclaredParameters({
     stackName,
+    ...readOwnName(deployed),
     place,
     fromAssembly,
     ...(lookedUp && { lookedUp }),

@@ -98,6 +98,8 @@ export interface StackTarget extends StackIdentity, StackValues {
   readonly executionRole?: string;
   /** The file with a command that deploys the stack, and never deletes it after a failed creation. */
   readonly deployScript?: string;
+  /** The value of `AWS::StackName`, if `stackName` is an alias of the deployed stack. */
+  readonly ownName?: string;
   /** Existing subnets from the CDK app's context lookups. */
   readonly lookedUp?: ContextSubnets;
   /** The values of the SSM parameters that the CDK app has looked up. */

@@ -8,6 +8,7 @@ import {
   findDeployedStack,
   getDeployedParameters,
   openDeployedTarget,
+  readOwnName,
   toBaseScenario,
 } from '../../deploy/targets/deployed-targets.ts';
 import type { StackTarget, Targets } from '../../deploy/targets/targets.ts';
@@ -63,7 +64,13 @@ export async function deployOnFacts(
   const scenario = { ...head.scenario, world: { ...world, stacks: {}, deployed } };
   const inputs = {
     ...addDeployedTemplates(
-      { stacks: head.stacks.map((stack) => warnOfRollback(stack, world)), scenario },
+      {
+        stacks: head.stacks.map((stack) => ({
+          ...warnOfRollback(stack, world),
+          ...readOwnName(findDeployedStack(world, stack.stackName)),
+        })),
+        scenario,
+      },
       entries,
     ),
     notes: head.notes,

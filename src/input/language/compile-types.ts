@@ -17,6 +17,8 @@ import type { ParameterReference, ParameterUse } from './parameters/references.t
 
 export interface CompileInputs extends Environment {
   readonly stackName: string;
+  /** The value of `AWS::StackName`, if `stackName` is an alias. */
+  readonly ownName?: string;
   readonly stackId: string;
   /** Parameter values. Lists are comma-separated. */
   readonly parameters: { readonly [name: string]: string };

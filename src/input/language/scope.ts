@@ -46,7 +46,7 @@ export function getPseudoParameter(name: string, inputs: CompileInputs): JsonVal
     case 'AWS::StackId':
       return inputs.stackId;
     case 'AWS::StackName':
-      return inputs.stackName;
+      return inputs.ownName ?? inputs.stackName;
     case 'AWS::URLSuffix':
       return getUrlSuffix(inputs.region);
     default:

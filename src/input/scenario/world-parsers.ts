@@ -172,6 +172,7 @@ const runningService = shape({
 
 const deployedStack = shape(
   {
+    name: documented('The name of the stack, if the key is its alias.', text),
     status: documented('The stack status. Defaults to CREATE_COMPLETE.', text),
     parameters: documented('Parameter values, except NoEcho ones.', keysAndValues),
     ssm: documented('The values of SSM parameters at the last deployment.', keysAndValues),

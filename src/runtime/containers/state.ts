@@ -165,6 +165,8 @@ export interface DataVolume {
   };
   /** The official image that initialized the data. */
   image?: string;
+  /** The earlier release of that image which has written the data, such as `redis:7.0`. */
+  release?: string;
   /** The image that the configuration has selected in its place. The data can need that image. */
   configuredImage?: string;
   /** A digest of the parameters that the server was last given. */

@@ -42,6 +42,7 @@ export async function readDeployedStack(facts: Facts, head: StackTarget): Promis
     const resolved = parameters.filter(({ ResolvedValue }) => ResolvedValue !== undefined);
     const entry = {
       status,
+      ...(stack.StackName && stack.StackName !== stackName && { name: stack.StackName }),
       ...toSection('parameters', mapPairs(parameters, 'ParameterKey', 'ParameterValue')),
       ...toSection('ssm', mapPairs(resolved, 'ParameterValue', 'ResolvedValue')),
       ...toSection('tags', mapPairs(stack.Tags, 'Key', 'Value')),

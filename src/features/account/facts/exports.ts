@@ -1,4 +1,5 @@
 import { tryRead } from '../../../base/sdk/index.ts';
+import { findStack } from '../stack-tree.ts';
 import { ABSENT, type Reader } from './reader.ts';
 
 interface Export {
@@ -18,5 +19,18 @@ export const exportReader: Reader<string, Export> = {
         if (found !== undefined) return found;
       }
       return ABSENT;
+    }),
+};
+
+/** Takes `<stack>.<output>`. A role that may not read the stack leaves the output unknown. */
+export const outputReader: Reader<string, string> = {
+  actions: ['cloudformation:DescribeStacks'],
+  isRequired: true,
+  describe: (name) => `output ${name}`,
+  read: ({ reader, unread }, name) =>
+    tryRead(`output ${name}`, unread.exports, async () => {
+      const [stackName = '', key] = name.split('.');
+      const { Outputs = [] } = (await findStack(reader, stackName)) ?? {};
+      return Outputs.find(({ OutputKey }) => OutputKey === key)?.OutputValue ?? ABSENT;
     }),
 };

@@ -6,12 +6,13 @@ import {
   findDeployedStack,
   openDeployedTarget,
   preferDeployedValues,
+  readOwnName,
   toBaseScenario,
 } from '../../../deploy/targets/deployed-targets.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { Scenario } from '../../../input/scenario/index.ts';
 import { type Compilation, compileStacks } from './compile-stacks.ts';
-import { exportReader } from './exports.ts';
+import { exportReader, outputReader } from './exports.ts';
 import { addMissing, createFacts, type Facts, isOwned, toScenario, toTemplates } from './facts.ts';
 import { parameterValueReader } from './parameters.ts';
 import { readFact, readNamedFacts } from './reader.ts';
@@ -57,8 +58,8 @@ export async function readFacts(
   const { head } = await readValues(facts, groups);
   facts.unread.resources.push(...head.errors);
   for (const { kind, name } of head.stacks.flatMap(({ compiled }) => compiled.inventions)) {
-    if (kind === 'output')
-      facts.unread.exports.push(`Cannot read ${name}: Fn::GetStackOutput is not read from AWS`);
+    if (kind === 'output' && name.includes('/'))
+      facts.unread.exports.push(`Cannot read ${name}, which is in another account or Region`);
   }
   await readNamedFacts(facts, readers);
   if (earlier.flat().length > 0) {
@@ -116,6 +117,15 @@ async function readValues(
           facts.exports.set(name, found.Value);
       }
     }
+    for (const name of takeNew(
+      imports,
+      parts.flatMap((part) => listOutsideOutputs(facts, part)),
+    )) {
+      newImports.push(name);
+      const outcome = await readFact(facts, outputReader, name);
+      if (outcome.state === 'present') facts.exports.set(name, outcome.value);
+      if (outcome.state === 'absent') absent.push(name);
+    }
     const join = (side: keyof Versions): Compilation => ({
       stacks: parts.flatMap((part) => part[side].stacks),
       errors: parts.flatMap((part) => part[side].errors),
@@ -135,6 +145,15 @@ async function readValues(
     }
     await Promise.all(newParameters.map((name) => readFact(facts, parameterValueReader, name)));
   }
+}
+
+/** Lists the outputs of the account's other stacks, as `<stack>.<output>`. */
+function listOutsideOutputs({ targets }: Facts, { base, head }: Versions): string[] {
+  return [...base.stacks, ...head.stacks]
+    .flatMap(({ compiled }) => compiled.inventions)
+    .filter(({ kind, name }) => kind === 'output' && /^[\w-]+\.\w+$/.test(name))
+    .map(({ name }) => name)
+    .filter((name) => !targets.has(name.split('.')[0] ?? ''));
 }
 
 function listUsed({ base, head }: Versions, kind: 'imports' | 'parameterValues'): string[] {
@@ -169,6 +188,7 @@ async function compileVersions(
   const head = pairs.map(({ target, deployed }) =>
     keepDeclaredParameters({
       ...target,
+      ...readOwnName(deployed),
       parameters: { ...toStringMap(getMember(deployed, 'parameters')), ...target.parameters },
     }),
   );

@@ -18,7 +18,7 @@ import { clusterReader } from './clusters.ts';
 import { databaseReader } from './databases.ts';
 import { readDeployedStack } from './deployed-stacks.ts';
 import { deployingRoleReader } from './deploying-role.ts';
-import { exportReader } from './exports.ts';
+import { exportReader, outputReader } from './exports.ts';
 import { cacheReader, imageReader, platformReader } from './images.ts';
 import { importerReader } from './importers.ts';
 import { keyReader } from './keys.ts';
@@ -110,6 +110,7 @@ export const READERS: readonly AnyReader[] = [
   deployedSecretReader,
   associationReader,
   cacheReader,
+  outputReader,
   stackReader,
   targetGroupReader,
   vpcDnsReader,

@@ -8,15 +8,19 @@ import {
   toEnvironmentKey,
   UserError,
 } from '../../../base/common/index.ts';
+import { join, readdirSync, readFileSync } from '../../../base/host/index.ts';
 import {
   type CompiledTemplate,
   compile,
   createPendingToken,
+  viewStack,
+  walkStack,
 } from '../../../input/language/index.ts';
 import { parseTemplate } from '../../../input/template/index.ts';
 import {
   createLookups,
   DEFAULTS,
+  expandTarget,
   findOrCreateSimulation,
   getRegistry,
   isFolder,
@@ -78,6 +82,17 @@ export function readSource(request: SourceRequest): SourceWithStacks {
   );
   const [target, ...others] = candidates;
   if (target === undefined) {
+    const nested = stacks
+      .flatMap(listNestedFiles)
+      .filter((file) => readFileSync(file, 'utf8').includes('AWS::AppRunner::Service'));
+    if (nested.length > 0)
+      throw new UserError(
+        'InvalidTarget',
+        `The App Runner service of ${request.target} is in a nested stack`,
+        {
+          hint: `Pass its template instead: ${[...new Set(nested)].join(' or ')}. Add --stack-name with the name that the nested stack has on AWS, and its parameter values.`,
+        },
+      );
     throw new UserError('InvalidTarget', `${request.target} has no App Runner service`, {
       hint: 'Specify the template that declares the AWS::AppRunner::Service, even if it is nested, or the output of "aws apprunner describe-service".',
     });
@@ -244,4 +259,15 @@ function deferBlankValues(body: JsonObject): JsonObject {
     }
     return value;
   });
+}
+
+/** An assembly has its nested templates beside the others, also if it lacks a manifest of assets. */
+function listNestedFiles(target: StackTarget): readonly string[] {
+  const { folder } = target.files;
+  if (target.fromAssembly)
+    return readdirSync(folder)
+      .filter((name) => name.endsWith('.nested.template.json'))
+      .map((name) => join(folder, name));
+  const [, ...nested] = walkStack(viewStack(expandTarget(target)), 'all');
+  return nested.map(({ written }) => written.file);
 }

@@ -41,6 +41,9 @@ import { listMissingSetup } from './setup.ts';
 import { listTrustFiles } from './start-server.ts';
 import { claimVolume, findOwner, findVolumeKey, listVolumes, toDataKey } from './volumes.ts';
 
+/** The latest Redis OSS of ElastiCache, 7.1, is compatible with Redis 7.0, whereas `redis:7` is 7.4. */
+const RELEASES: ReadonlyMap<string, string> = new Map([['redis:7', 'redis:7.0']]);
+
 /** Runs a server for each database and cache that a task refers to. */
 export function createDatabaseService(context: BackingContext): WarmingService {
   const { host } = context;
@@ -83,13 +86,15 @@ export function createDatabaseService(context: BackingContext): WarmingService {
     }
     const official = selectImage(reference.endpoint, server, volume);
     const configured = findConfiguredImage(context, official, volume);
-    const image = task.owner.images[official] ?? configured ?? official;
+    const image = task.owner.images[official] ?? configured ?? selectRelease(official, volume);
     volume.hosts = [...new Set([...(volume.hosts ?? []), reference.endpoint.host])];
     const names = listNames(ecs, server);
     try {
       const request = { key, server: { ...server, image: official }, image, credentials, names };
       const { address, whyTransient, rejected } = await launch(request, volume.name);
       volume.image = official;
+      if (RELEASES.get(official) === image) volume.release = image;
+      else delete volume.release;
       recordSettings(volume, server, credentials);
       if (image === configured && !isCache) volume.configuredImage = configured;
       const trust = server.tls === 'off' ? undefined : await ensureTrust();
@@ -136,7 +141,7 @@ export function createDatabaseService(context: BackingContext): WarmingService {
     if (typeof server === 'string' || (await host.isRunning?.(key)) !== false) return;
     const official = selectImage(endpoint, server, volume);
     // The deployment can still fail, and would then have changed the image.
-    const image = images[official] ?? volume.configuredImage ?? official;
+    const image = images[official] ?? volume.configuredImage ?? selectRelease(official, volume);
     const names = listNames(ecs, server);
     await launch({ key, server: { ...server, image: official }, image, names }, volume.name);
   };
@@ -165,7 +170,9 @@ export function createDatabaseService(context: BackingContext): WarmingService {
     state.dataVolumes = { ...state.dataVolumes, [key]: volume };
     context.save();
     const image =
-      images[server.image] ?? findConfiguredImage(context, server.image) ?? server.image;
+      images[server.image] ??
+      findConfiguredImage(context, server.image) ??
+      selectRelease(server.image, volume);
     const names = listNames(ecs, server);
     // The port follows from the stack, whether or not the server starts early.
     const hostPort = await createPortChooser(context, owner ?? volume)();
@@ -290,6 +297,11 @@ function selectImage(
   volume: DataVolume,
 ): string {
   return endpoint.kind === 'cache' ? server.image : (volume.image ?? server.image);
+}
+
+/** A release cannot read the files of a later one, so data that another image has written stays with the latest. */
+function selectRelease(official: string, { image, release }: DataVolume): string {
+  return (image === official ? release : RELEASES.get(official)) ?? official;
 }
 
 function digestParameters({ parameters, omittedParameters, tls }: DataServer): string {

@@ -533,6 +533,17 @@ Parameters: { Label: { Type: String, Default: 'shop-\${AWS::Region}' } }`,
     path: 'Resources/Task/Properties/ContainerDefinitions/0/LogConfiguration/Options/awslogs-group',
     fix: ['/web', '!Ref Logs'],
   },
+  'ecr/layer-endpoint': {
+    template: `
+  Storage: { Type: AWS::EC2::VPCEndpoint, Properties: { ServiceName: com.amazonaws.eu-west-1.s3, PolicyDocument: { Statement: [{ Effect: Allow, Principal: '*', Action: '*', Resource: '*', Condition: { StringEquals: { 'aws:PrincipalAccount': '111122223333' } } }] } } }`,
+    code: 'TASK-CANNOT-REACH',
+    path: 'Resources/Storage/Properties/PolicyDocument',
+    fix: [
+      'Statement: [',
+      `Statement: [{ Effect: Allow, Principal: '*', Action: 's3:GetObject', Resource: 'arn:aws:s3:::prod-eu-west-1-starport-layer-bucket/*' }, `,
+    ],
+    nearMiss: ['aws:PrincipalAccount', 'aws:SourceVpc'],
+  },
   'servicediscovery/dns-hostnames': {
     template: `
   Vpc: { Type: AWS::EC2::VPC, Properties: { EnableDnsHostnames: false } }
