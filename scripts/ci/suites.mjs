@@ -82,6 +82,7 @@ export const SUITES = {
         'causes',
         'explain-history',
         'select-environments',
+        'earlier-base',
         'stated-project',
       ),
       ...under(

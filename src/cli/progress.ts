@@ -11,6 +11,7 @@ import {
 import type { RunFlags } from './flags.ts';
 import { localizeCommands } from './invocation.ts';
 import { createLiveTree, type LiveTree } from './live-tree.ts';
+import { createRepeatLimit } from './repeated-output.ts';
 import { createSignalHandlers, type SignalPolicy } from './signals.ts';
 import { detectColorLevel, type Terminal } from './terminal.ts';
 import { createWaitLog } from './wait-log.ts';
@@ -29,6 +30,8 @@ type ProgressFlags = Pick<RunFlags, 'progress' | 'output' | 'quiet' | 'verbose'>
   readonly watch?: boolean;
   /** Set for a check, whose many simulations have no progress of use. A terminal shows its current step. */
   readonly showsOnlySteps?: boolean;
+  /** Set for a check with containers, whose stack events are only simulated. */
+  readonly omitsEvents?: boolean;
 };
 
 const QUICK_CHECK_MS = 2_000;
@@ -43,7 +46,8 @@ export function createProgressDisplay(
   const startMs = terminal.nowMs();
   const tree = selected === 'tree' ? createLiveTree(terminal) : undefined;
   const printLine = (text: string) => printAbove(tree, terminal, `${text}\n`);
-  const events = createEventPrinter(mode, flags, terminal);
+  const events = createEventPrinter(flags.omitsEvents ? 'none' : mode, flags, terminal);
+  const limitRepeats = flags.watch && !flags.verbose ? createRepeatLimit() : undefined;
   const showsAll =
     flags.verbose ||
     flags.progress === 'events' ||
@@ -104,7 +108,8 @@ export function createProgressDisplay(
       },
       output({ task, container, text }) {
         for (const line of sanitizeText(text).split('\n')) {
-          printLine(`${task.slice(0, 8)} ${container} | ${line}`);
+          const shown = limitRepeats ? limitRepeats(`${task} ${container}`, line) : line;
+          if (shown !== undefined) printLine(`${task.slice(0, 8)} ${container} | ${shown}`);
         }
       },
       interruptible: signals.interruptible,

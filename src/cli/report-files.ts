@@ -4,14 +4,14 @@ import { escapeLogCommands, UserError } from '../base/common/index.ts';
 import { loadStandaloneExplanations } from '../base/findings/index.ts';
 import { leadsOutside, relative, toInputPath } from '../base/host/index.ts';
 import { prepareChangesReports, REPORTS, renderGithubAnnotations } from '../output/render/index.ts';
-import type { ChangesDocument, ResultDocument } from '../output/result/index.ts';
+import type { ChangesDocument, ProjectSources, ResultDocument } from '../output/result/index.ts';
 import type { ReportFlags } from './flags.ts';
 import type { Terminal } from './terminal.ts';
 import { readPackageVersion } from './version.ts';
 
 /** Writes the reports that `--report` requests. `target` is the input of the command. */
 export interface Reports {
-  writeResult(result: ResultDocument, target: string): void;
+  writeResult(result: ResultDocument, target: string, sources?: ProjectSources): void;
   writeChanges(changes: ChangesDocument, target: string): void;
 }
 
@@ -29,7 +29,8 @@ interface ReportTargets {
 export function openReports(flags: ReportFlags, terminal: Terminal): Reports {
   const targets = createFiles(flags, terminal);
   return {
-    writeResult: (result, target) => writeReports(targets, result, { target, terminal }),
+    writeResult: (result, target, sources) =>
+      writeReports(targets, result, { target, terminal, sources }),
     writeChanges(changes, target) {
       const { result, formats } = prepareChangesReports(changes);
       writeReports(targets, result, { target, terminal }, { ...REPORTS, ...formats });
@@ -60,12 +61,13 @@ function createFiles({ report = [] }: ReportFlags, { env }: Terminal): ReportTar
 interface ReportOrigin {
   readonly target: string;
   readonly terminal: Terminal;
+  readonly sources?: ProjectSources | undefined;
 }
 
 function writeReports(
   { files, github }: ReportTargets,
   result: ResultDocument,
-  { target, terminal }: ReportOrigin,
+  { target, terminal, sources }: ReportOrigin,
   formats = REPORTS,
 ): void {
   const context = {
@@ -73,6 +75,7 @@ function writeReports(
     explanations: files.length === 0 ? new Map<string, string>() : loadStandaloneExplanations(),
     file: target === '-' ? 'standard input' : toInputPath(target),
     folder: getWorkspaceSubdirectory(terminal.env),
+    sources,
   };
   for (const { format, file } of files) {
     // CI jobs often print a report, so it must not contain a CI command either.

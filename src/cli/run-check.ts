@@ -23,6 +23,7 @@ export async function runCheck(
   const flags = {
     ...given,
     showsOnlySteps: given.progress === 'auto' && given.runtime === 'simulation',
+    omitsEvents: given.progress === 'auto',
   };
   const request: CheckRequest = {
     ...toCheckRequest(directory, flags),

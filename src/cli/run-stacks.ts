@@ -2,7 +2,7 @@ import { omitUndefined, UserError } from '../base/common/index.ts';
 import { isSolvedBy } from '../base/findings/index.ts';
 import { deferCleanUps } from '../base/host/index.ts';
 import type { DeleteRequest, Outcome, Progress } from '../features/index.ts';
-import { renderChanges, renderDeletion } from '../output/render/index.ts';
+import { omitLocalAddresses, renderChanges, renderDeletion } from '../output/render/index.ts';
 import type { ChangesDocument, ResultDocument } from '../output/result/index.ts';
 import type { App, CliContext } from './app.ts';
 import {
@@ -334,11 +334,13 @@ interface ResultTargets {
 async function reportOutcome(
   { result, interrupted, sources }: Outcome,
   { target, reports }: ResultTargets,
-  flags: OutputFlags,
+  flags: OutputFlags & Partial<Pick<DeployFlags, 'ephemeral' | 'base' | 'watch'>>,
   { argv, terminal, setExitCode }: CliContext,
 ): Promise<void> {
   const fixOffers = listFixOffers(result, argv, terminal);
-  printResult(result, flags, terminal, { sources, fixOffers });
-  reports?.writeResult(result, target);
+  const isRemoved = !flags.watch && (flags.ephemeral || flags.base !== undefined);
+  const shown = isRemoved && flags.output === 'text' ? omitLocalAddresses(result) : result;
+  printResult(shown, flags, terminal, { sources, fixOffers });
+  reports?.writeResult(result, target, sources);
   setExitCode(interrupted ? EXIT_INTERRUPTED : getExitCode(result));
 }

@@ -90,6 +90,8 @@ export interface FindingDescription {
   readonly locatedIn?: string;
   /** For blocked traffic, the hops from the client to the destination. */
   readonly networkPath?: readonly NetworkHop[];
+  /** For blocked traffic without a `networkPath`, the resource that stops it. */
+  readonly blockedBy?: string;
   /** The cause and how to fix it. */
   readonly hint?: string;
   /** The AWS CLI command that frees a stack on AWS. It is also a line of `hint`. */

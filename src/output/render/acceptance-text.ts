@@ -1,7 +1,8 @@
 // Prints the entries that accept a change, and names those that no longer apply.
 
-import type { ResultDocument } from '../result/index.ts';
-import { REASON_PLACEHOLDER } from '../result/index.ts';
+import { omitUndefined } from '../../base/common/index.ts';
+import type { FindingResult, ResultDocument } from '../result/index.ts';
+import { isBlocker, REASON_PLACEHOLDER } from '../result/index.ts';
 import { joinFirst, sanitizeText } from './text.ts';
 
 export interface AcceptanceText {
@@ -14,10 +15,8 @@ export interface AcceptanceText {
 const SHOWN = 3;
 
 /** @param isVerbose - Prints every offered entry */
-export function describeAcceptance(
-  { acceptance }: ResultDocument,
-  isVerbose = false,
-): AcceptanceText {
+export function describeAcceptance(result: ResultDocument, isVerbose = false): AcceptanceText {
+  const { acceptance, diagnosis } = result;
   const { file = '', hasList, offered = [], stale = [], unexplained = [] } = acceptance ?? {};
   const note = (keys: typeof stale, problem: string): readonly string[] => {
     const names = joinFirst(
@@ -31,6 +30,14 @@ export function describeAcceptance(
     ...note(unexplained, `without a reason. Replace ${REASON_PLACEHOLDER} with yours.`),
   ];
   if (offered.length === 0) return { sentences: notes, block: [] };
+  // Nobody intends a failure. An entry for it is for those who know that the finding is wrong.
+  const isFailure = (one: FindingResult): boolean =>
+    isBlocker(one, result) && (one.severity === 'error' || one.harm === 'image');
+  if (!isVerbose && diagnosis.some(isFailure))
+    return {
+      sentences: [...notes, 'If a finding is wrong, --verbose prints an entry that accepts it.'],
+      block: [],
+    };
   const shown = isVerbose ? offered : offered.slice(0, SHOWN);
   const rest =
     shown.length < offered.length
@@ -39,13 +46,11 @@ export function describeAcceptance(
         ]
       : [];
   const lead = `If this change is intended, add this ${hasList ? 'under accept in' : 'to'} ${file}, with your reason:`;
-  const entries = shown.flatMap(({ finding, subject, environment, change }) => [
-    `  - finding: ${finding}`,
-    `    subject: ${quote(subject)}`,
-    ...(environment === undefined ? [] : [`    environment: ${quote(environment)}`]),
-    `    change: ${quote(change)}`,
-    `    reason: ${REASON_PLACEHOLDER}`,
-  ]);
+  const entries = shown.map(({ finding, subject, environment, change }) => {
+    const values = omitUndefined({ subject, environment, change, reason: REASON_PLACEHOLDER });
+    const members = Object.entries(values).map(([key, value]) => `${key}: ${quote(value)}`);
+    return `  - { finding: ${finding}, ${members.join(', ')} }`;
+  });
   return {
     sentences: [...notes, ...rest, sanitizeText(lead)],
     block: hasList ? entries : ['accept:', ...entries],

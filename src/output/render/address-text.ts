@@ -1,6 +1,6 @@
 // Shows what to open, and the outputs and listeners of a stack.
 
-import type { StackResult, UrlResult } from '../result/index.ts';
+import type { ResultDocument, StackResult, UrlResult } from '../result/index.ts';
 import { isGeneratedOutput } from '../result/index.ts';
 import { getResourceName } from './constructs.ts';
 import type { RenderContext } from './render-context.ts';
@@ -103,4 +103,12 @@ export function renderListeners(
   ];
   const lines = [...alignColumns(rows), ...(commands.length > 0 ? forwarding : [])];
   return [page.paint.faint('Listeners'), ...lines.map((line) => `  ${line}`)];
+}
+
+/** Nothing answers at these once a throwaway account is removed. */
+export function omitLocalAddresses(result: ResultDocument): ResultDocument {
+  const stacks = result.stacks.map(
+    ({ urls, listeners, mailUrl, databases, localOutputs, browserOutputs, ...stack }) => stack,
+  );
+  return { ...result, stacks };
 }

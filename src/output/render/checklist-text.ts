@@ -1,6 +1,11 @@
 // Says what the checklist leaves unchecked, and what must precede the verdict in a headline.
 
-import { hasFailedTest, listUncheckedEntries, type ResultDocument } from '../result/index.ts';
+import {
+  findManualStep,
+  hasFailedTest,
+  listUncheckedEntries,
+  type ResultDocument,
+} from '../result/index.ts';
 import { pluralize, sanitizeText } from './text.ts';
 
 type UncheckedEntry = ReturnType<typeof listUncheckedEntries>[number];
@@ -15,7 +20,7 @@ export function findAlert(result: ResultDocument): string | undefined {
   if (added.some(({ stopsTasks }) => stopsTasks === 'running')) return 'SERVICE DOWN';
   if (added.some(({ stopsTasks }) => stopsTasks === 'next')) return 'SERVICE AT RISK';
   if (added.some(({ code }) => code === 'DOWNTIME')) return 'DOWNTIME';
-  if (result.failedOnWarnings) return 'WARNINGS';
+  if (result.failedOnWarnings) return 'BLOCKED';
   if (
     !result.project &&
     stacks.length > 0 &&
@@ -26,6 +31,9 @@ export function findAlert(result: ResultDocument): string | undefined {
   )
     return 'NOT DEPLOYED';
   if (listUncheckedEntries(result).length > 0) return 'NOT CHECKED';
+  if (result.project?.uncheckedChanges?.some(({ isApplication }) => isApplication))
+    return 'NOT RUN';
+  if (diagnosis.some((one) => findManualStep(one) !== undefined)) return 'MANUAL STEP';
   if (diagnosis.some(({ accepted }) => accepted !== undefined)) return 'ACCEPTED';
   return result.project && stacks.length === 0 ? 'NOTHING SIMULATED' : undefined;
 }

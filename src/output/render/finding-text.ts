@@ -4,7 +4,7 @@ import { omitDiffContext } from './diff-text.ts';
 import { findErrorEvidence } from './error-evidence.ts';
 import { locateFinding, omitSynthesizedDiff, toLine } from './finding-location.ts';
 import { type FixText, formatFix, omitRepeatedCode } from './fix-text.ts';
-import { formatOrigins } from './origin-text.ts';
+import { formatOrigins, omitProvidedValues } from './origin-text.ts';
 import type { Paint } from './paint.ts';
 import { describePlace, groupProblems, type Problem, renderOtherPlaces } from './problems.ts';
 import type { RenderContext, TextOptions } from './render-context.ts';
@@ -177,11 +177,7 @@ export function renderProblem(problem: Problem, page: RenderContext): string[] {
 
 /** Renders the evidence, the hint, and the fix. */
 function renderAdvice(finding: FindingResult, page: RenderContext): string[] {
-  // A value that another stack really provides is in no doubt.
-  const origins = (finding.restsOn ?? []).filter(
-    ({ kind, input }) => page.verbose || kind !== 'given' || !['export', 'output'].includes(input),
-  );
-  const restsOn = formatOrigins({ ...finding, restsOn: origins });
+  const restsOn = formatOrigins(page.verbose ? finding : omitProvidedValues(finding));
   const docs = finding.docs === undefined ? [] : [`  ${page.paint.faint(finding.docs)}`];
   return [
     ...(finding.code === 'TEST-FAILED'

@@ -47,3 +47,11 @@ export function describePlaceholders(result: ResultDocument): readonly string[] 
   const all = listPlaceholders(result);
   return [...new Set(all.map(({ kind, name, value }) => `${kind} ${name} = ${value}`))];
 }
+
+/** A value that another stack really provides is in no doubt. */
+export function omitProvidedValues(finding: FindingResult): FindingResult {
+  const restsOn = (finding.restsOn ?? []).filter(
+    ({ kind, input }) => kind !== 'given' || !['export', 'output'].includes(input),
+  );
+  return { ...finding, restsOn };
+}

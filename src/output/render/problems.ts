@@ -1,6 +1,7 @@
 // Joins the findings that are one mistake, for every command that prints text.
 
 import type { FindingResult } from '../result/index.ts';
+import { omitResourceStep } from './constructs.ts';
 import { locateFinding, toLine } from './finding-location.ts';
 import type { TextOptions } from './render-context.ts';
 import { joinToWidth, sanitizeText, wrapText } from './text.ts';
@@ -32,14 +33,18 @@ function identifyPlace({ stackName, logicalId, where }: FindingResult): string {
   return [stackName, logicalId, where?.path].join(' ');
 }
 
-function rateFix({ fix, suggestedFix }: FindingResult): number {
-  return fix ? 2 : Number(suggestedFix !== undefined);
+/** What does harm leads, and then what has a fix. */
+function rateFix({ fix, suggestedFix, harm, excuse }: FindingResult): number {
+  return (harm && !excuse ? 4 : 0) + (fix ? 2 : Number(suggestedFix !== undefined));
 }
 
 /** Findings are one mistake if the same help applies to the same property, for the same reason. */
 function identifyMistake(finding: FindingResult): string {
   const { code, severity, title, hint, command, where, evidence, cdkFix = [], repeated } = finding;
   const { environments, ...anywhere } = finding;
+  // A construct loses all its resources at once, such as a database and its secret.
+  if (code === 'DATA-LOSS' && finding.appSource)
+    return JSON.stringify([code, severity, formatRemarks(anywhere), toLine(finding.appSource)]);
   // A title such as "Service failed" leaves the reason to the evidence.
   const reasons = evidence.filter(
     ({ source }, at) =>
@@ -60,8 +65,11 @@ function identifyMistake(finding: FindingResult): string {
   ]);
 }
 
-function omitPlace(text: string, { stackName, logicalId }: FindingResult): string {
-  return text
+function omitPlace(text: string, { stackName, logicalId, constructPath }: FindingResult): string {
+  // The name of a stack in a CDK stage starts with the first step of its paths.
+  const [stage = ''] = constructPath?.split('/') ?? [];
+  const isStaged = stackName.startsWith(`${stage}-`);
+  return (isStaged ? text.replaceAll(`${stage}/`, '').replaceAll(`${stage}-`, '') : text)
     .replaceAll(`${stackName}/`, '')
     .replace(/(?<=[A-Za-z]\/)\d+\b/g, '')
     .replace(/\w+/g, (word) => (word === logicalId ? '' : word));
@@ -83,18 +91,29 @@ export function renderOtherPlaces(
     if (one.environments && String(one.environments) !== String(first.environments))
       return `${place} (in ${one.environments.join(', ')})`;
     if (place !== describePlace(first, sources)) return place;
-    return one.stackName === first.stackName ? (one.logicalId ?? place) : `stack ${one.stackName}`;
+    const name = one.constructPath ? omitResourceStep(one.constructPath) : one.logicalId;
+    return one.stackName === first.stackName ? (name ?? place) : `stack ${one.stackName}`;
   };
   // A path can have spaces, and a terminal opens it only if it stays on one line.
   const places = [...new Set(others.filter(isSame).map(locate))].map(
     (place, at, all) =>
       `${at === 0 ? 'Also in ' : ''}${sanitizeText(place)}${at < all.length - 1 ? ',' : ''}`,
   );
+  const titles = new Map<string, FindingResult[]>();
+  for (const one of others.filter((other) => !isSame(other))) {
+    const key = omitPlace(one.title, one);
+    titles.set(key, [...(titles.get(key) ?? []), one]);
+  }
   return [
     ...joinToWidth(places, width && width - indent, ' ').map((line) => ' '.repeat(indent) + line),
-    ...others
-      .filter((one) => !isSame(one))
-      .flatMap((one) => wrapText(`Also in ${locate(one)}: ${one.title}`, indent, width, 2)),
+    ...[...titles.values()].flatMap((all) =>
+      wrapText(
+        `Also in ${[...new Set(all.map(locate))].join(', ')}: ${all[0]?.title}`,
+        indent,
+        width,
+        2,
+      ),
+    ),
   ];
 }
 

@@ -56,10 +56,19 @@ export function isDeletion({ verdict, stacks }: ResultDocument): boolean {
   return verdict === 'stable' && stacks.length > 0 && stacks.every(isDeleted);
 }
 
-/** For example, `NOT CHECKED (verdict STABLE)`. Returns undefined if the verdict says it all. */
+/**
+ * For example, `NOT CHECKED (verdict STABLE)`. A command that fails does not say STABLE. Returns
+ * undefined if the verdict says it all.
+ */
 export function formatAlert(result: ResultDocument): string | undefined {
   const alert = findAlert(result);
-  return alert && `${alert} (verdict ${toLabel(result.verdict)})`;
+  return (
+    alert && (failsDespiteVerdict(result) ? alert : `${alert} (verdict ${toLabel(result.verdict)})`)
+  );
+}
+
+function failsDespiteVerdict(result: ResultDocument): boolean {
+  return result.failedOnWarnings ?? result.failedOnUnchecked ?? hasFailedTest(result);
 }
 
 /** The heading of the only stack is also the headline of its result. */
@@ -213,11 +222,11 @@ export function summarizeConditions(
 
 /** States what the exit code says, where the verdict alone can suggest the opposite. */
 export function describeDecision(result: ResultDocument): string | undefined {
-  const { verdict, base, project, failsLikeBase, diagnosis } = result;
-  const isBlocked = result.failedOnWarnings ?? result.failedOnUnchecked ?? hasFailedTest(result);
+  const { verdict, base, project, diagnosis } = result;
+  const isBlocked = failsDespiteVerdict(result);
   const isUnclear = project && (verdict === 'undetermined' || verdict === 'reverted');
   if (!(base || isBlocked || isUnclear)) return undefined;
-  if (isBlocked || !(verdict === 'stable' || failsLikeBase)) return 'The check does not pass';
+  if (failsCheck(result)) return 'The check does not pass';
   const { length } = diagnosis.filter(
     (one) => one.severity === 'warning' && one.introduced && !one.accepted,
   );
@@ -424,4 +433,8 @@ export function describeRuntime({ kind, timing, cluster }: RuntimeSummary): stri
 /** Accepts a stack ID or a stack name. */
 function parseStackName(parent: string): string {
   return /:stack\/([^/]+)\//.exec(parent)?.[1] ?? extractName(parent);
+}
+
+export function failsCheck(result: ResultDocument): boolean {
+  return failsDespiteVerdict(result) || !(result.verdict === 'stable' || result.failsLikeBase);
 }

@@ -50,6 +50,7 @@ export function toFindingResult(finding: Finding): FindingResult {
     ...(finding.locatedIn !== undefined && { locatedIn: finding.locatedIn }),
     ...(hint !== undefined && { hint }),
     ...(networkPath && { networkPath }),
+    ...(finding.blockedBy !== undefined && { blockedBy: finding.blockedBy }),
     ...(fix && { fix }),
     ...(suggestedFix && { suggestedFix }),
     ...(cdkFix && { cdkFix }),

@@ -9,7 +9,12 @@ export interface ProjectSummary {
   readonly environment?: string;
   readonly choices: readonly ProjectChoiceResult[];
   /** With a base: the changed files that no simulation covers, relative to `directory`. */
-  readonly uncheckedChanges?: readonly { readonly file: string; readonly reason: string }[];
+  readonly uncheckedChanges?: readonly {
+    readonly file: string;
+    readonly reason: string;
+    /** Set if the file is part of an image that was not started. */
+    readonly isApplication?: true;
+  }[];
   /** With `onlyAffected`: the root stacks that were not simulated, because the change cannot affect them. */
   readonly unaffectedStacks?: readonly string[];
   /** With a base and Docker: the services of the simulated stacks, and which of them ran. */

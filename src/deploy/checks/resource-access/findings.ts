@@ -100,6 +100,7 @@ export function describeMissingRoute(
     ...common,
     code: 'RESOURCE-UNREACHABLE',
     relation: `${relation} ${endpoint}`,
+    ...(blocker.resource && { blockedBy: name(blocker.resource.id) }),
     title: `${client.logicalId} is configured with ${listNames(problem)}, but cannot reach ${endpoint}`,
     evidence: [...evidence, { source: 'template', atMs: null, text }],
     hint: `If the application calls this service, the call ${outcome}. ${advice}`,

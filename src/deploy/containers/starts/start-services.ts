@@ -1,6 +1,11 @@
 // Starts one task of each service, after the services that it needs, and follows it to its result.
 
-import { omitUndefined, SECOND_MS, toEnvironmentKey } from '../../../base/common/index.ts';
+import {
+  omitUndefined,
+  REMINDER_MS,
+  SECOND_MS,
+  toEnvironmentKey,
+} from '../../../base/common/index.ts';
 import { type ContainerTask, listStandIns } from '../../../runtime/containers/index.ts';
 import { findServiceTask } from '../../outcomes/stack-services.ts';
 import type { ResolvedDeploy, StartControl, StartObstacle } from '../../requests/index.ts';
@@ -22,7 +27,6 @@ import { describeUnwatched } from '../watch-results.ts';
 import { watchServices } from '../watcher.ts';
 import { concludeStart, describeRetry, type StartResult } from './start-result.ts';
 
-const NOTE_INTERVAL_MS = 10 * SECOND_MS;
 const FIRST_NOTE_MS = 5 * SECOND_MS;
 
 /** How a start relates to the others. */
@@ -46,7 +50,7 @@ async function watchStart(
   let noteAtMs = world.nowMs + FIRST_NOTE_MS;
   let wasReady = false;
   let isDoubted = false;
-  let notedCause: string | undefined;
+  let notedState: string | undefined;
   const readSigns = () => readStartSigns(findServiceTask(world, service), world.nowMs);
   const beginControl = (signs: StartSigns | undefined): void => {
     const failure = task.findFailure() ?? describeRetry(signs?.task);
@@ -99,10 +103,12 @@ async function watchStart(
     wasReady ||= judged.isReady;
     if (wasReady) onReady();
     if (control && !isDoubted) beginControl(signs);
-    const isDue = world.nowMs >= noteAtMs || signs?.failing?.cause !== notedCause;
+    // A check that alternates between two answers is in one state.
+    const state = signs === undefined ? 'unstarted' : judged.isReady ? 'ready' : 'starting';
+    const isDue = world.nowMs >= noteAtMs || state !== notedState;
     if (isDue && judged.judgment === 'waiting') {
       note?.(`${logicalId}: ${describeWait(signs, judged)}`);
-      [noteAtMs, notedCause] = [world.nowMs + NOTE_INTERVAL_MS, signs?.failing?.cause];
+      [noteAtMs, notedState] = [world.nowMs + REMINDER_MS, state];
     }
     return isUnneeded();
   };

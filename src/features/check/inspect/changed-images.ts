@@ -49,6 +49,7 @@ export async function addChangedImages(
   const added = [...reasons].map(([file, reason]) => ({
     file,
     reason: file === advised ? reason + advice : reason,
+    isApplication: true as const,
   }));
   return {
     ...result,

@@ -19,6 +19,9 @@ const ITEMS_SHOWN = 3;
 /** A user of the printed URLs notices these differences, so even a short result has them. */
 const URL_DIFFERENCE = / (runs locally without|has no local URL:|does not forward requests:) /;
 
+/** Nearly every run assumes these. */
+const ROUTINE = /^The account is bootstrapped |\(no drift\)$/;
+
 export function renderLimits(
   result: ResultDocument,
   options: CheckOptions,
@@ -43,11 +46,20 @@ export function renderLimits(
   const count = hasError || isShort ? 1 : itemsMax;
   const names = [...new Set(listPlaceholders(result).map(({ name }) => name))];
   const differences = result.assumptions.filter((text) => URL_DIFFERENCE.test(text));
-  const assumptions = result.assumptions.filter(
-    (text) => !differences.includes(text) && (text !== OPEN_FILES_ASSUMPTION || lacksFiles(result)),
-  );
+  const assumptions = result.assumptions
+    .filter((text) => !ROUTINE.test(text))
+    .filter(
+      (text) =>
+        !differences.includes(text) && (text !== OPEN_FILES_ASSUMPTION || lacksFiles(result)),
+    );
   const { shown, omitted } = outlineAssumptions(
-    omitImpliedAssumptions({ ...result, assumptions }),
+    omitImpliedAssumptions({
+      ...result,
+      assumptions,
+      decisiveAssumptions: (result.decisiveAssumptions ?? []).filter(
+        ({ text }) => !ROUTINE.test(text),
+      ),
+    }),
     true,
   );
   const assumed = take(
@@ -80,7 +92,7 @@ export function renderLimits(
       ...take(differences, count),
       ...(isShort && total > 0 ? [`${pluralize(total, 'assumption')} (--verbose)`] : assumed),
     ]),
-    ...renderNextStep(result, 'Next'.padEnd(LABEL_WIDTH), options),
+    ...(result.failedOnWarnings ? [] : renderNextStep(result, 'Next'.padEnd(LABEL_WIDTH), options)),
   ];
 }
 

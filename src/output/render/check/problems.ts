@@ -39,7 +39,11 @@ export function renderProblemBlocks(result: ResultDocument, options: CheckOption
   const shown = all.filter((one) => !repeated.some((notes) => notes.includes(one)));
   const full = shown.filter((one) => verbose || !isOld(one) || isBlocking(one));
   const old = groupProblems(shown.filter((one) => !full.includes(one)));
-  const problems = groupProblems(full, verbose);
+  const causes = new Map(verbose ? [] : full.flatMap((one) => pairWithCause(one, full, result)));
+  const problems = groupProblems(
+    full.filter((one) => !causes.has(one)),
+    verbose,
+  );
   const fixes = new Set<string>();
   const blocks = omitRepeatedCode(problems.map(([first]) => first)).map((first, index) => {
     const stack = result.stacks.find((one) => one.stackName === first.stackName);
@@ -53,9 +57,14 @@ export function renderProblemBlocks(result: ResultDocument, options: CheckOption
       first.severity !== 'note' &&
       !isBlocker(first, result) &&
       findPassReason(first, getBlockingRules(result));
-    return reason
-      ? [...lines, ...wrapText(`Does not block: ${reason}`, 2, options.width, 2)]
-      : lines;
+    const effects = [...causes].flatMap(([one, cause]) =>
+      problems[index]?.includes(cause) ? one : [],
+    );
+    const remarks = [describeEffects(effects), reason && `Does not block: ${reason}`];
+    return [
+      ...lines,
+      ...remarks.flatMap((text) => (text ? wrapText(text, 2, options.width, 2) : [])),
+    ];
   });
   return {
     blocks: [
@@ -66,6 +75,30 @@ export function renderProblemBlocks(result: ResultDocument, options: CheckOption
     full,
     omitted: result.diagnosis.filter((one) => !isShown(one)),
   };
+}
+
+/** A warning follows from an error of its stack if the same resource stops the traffic of both. */
+function pairWithCause(
+  finding: FindingResult,
+  all: readonly FindingResult[],
+  result: ResultDocument,
+): readonly (readonly [FindingResult, FindingResult])[] {
+  const { blockedBy, stackName } = finding;
+  if (blockedBy === undefined || isBlocker(finding, result)) return [];
+  const cause = all.find(
+    (one) =>
+      one.severity === 'error' &&
+      one.stackName === stackName &&
+      one.networkPath?.some(({ problem, names }) => problem && names.includes(blockedBy)),
+  );
+  return cause ? [[finding, cause]] : [];
+}
+
+function describeEffects(effects: readonly FindingResult[]): string | undefined {
+  const [first, ...others] = effects;
+  const codes = [...new Set(effects.map(({ code }) => code))].join(', ');
+  const more = others.length > 0 ? `; ${others.length} more (--verbose)` : '';
+  return first && `For the same reason (${codes}): ${first.title}${more}`;
 }
 
 /** Groups the new notes of each code that would take several blocks. */

@@ -20,6 +20,7 @@ import {
   describeDecision,
   describeTotals,
   explainVerdict,
+  failsCheck,
   isCollateral,
   isRejected,
   listCaveats,
@@ -67,14 +68,15 @@ export function renderStackLines(result: ResultDocument, options: CheckOptions):
     return alike[0] === row ? renderLine(row.label, `${names}  ${row.why}`, options) : [];
   });
   const stable = result.stacks.filter((stack) => isStable(stack) && stack.parent === null);
-  if (options.quiet || stable[0] === undefined) return lines;
+  // The last line counts the stable stacks of a check that fails.
+  if (options.quiet || stable[0] === undefined || failsCheck(result)) return lines;
   return [
     ...lines,
     ...renderLine(colorStackVerdict(stable[0], paint), listStable(stable, result), options),
   ];
 }
 
-/** The stacks with a remark come first. */
+/** Names the stacks that have a remark, and counts the others. */
 function listStable(stacks: readonly StackResult[], result: ResultDocument): string {
   const entries = stacks.map(({ stackName, operation, changes, onAws }) => {
     const remarks = [
@@ -84,11 +86,12 @@ function listStable(stacks: readonly StackResult[], result: ResultDocument): str
     ].filter(Boolean);
     return { stackName, suffix: remarks.length === 0 ? '' : ` (${remarks.join(', ')})` };
   });
-  const names = entries
-    .sort((a, b) => Number(a.suffix === '') - Number(b.suffix === ''))
-    .map(({ stackName, suffix }) => `${stackName}${suffix}`);
+  const remarked = entries.filter(({ suffix }) => suffix !== '');
+  const named = (remarked.length > 0 ? remarked : entries).slice(0, NAMES_SHOWN);
+  const more = entries.length > named.length ? ` and ${entries.length - named.length} more` : '';
+  const names = named.map(({ stackName, suffix }) => `${stackName}${suffix}`).join(', ');
   const unchanged = stacks.every(isUnchanged) ? describeUnchanged(result) : '';
-  return `${joinFirst(names, NAMES_SHOWN)}  ${unchanged}`;
+  return `${names}${more}  ${unchanged}`;
 }
 
 function isUnchanged({ operation, duration }: StackResult): boolean {

@@ -1,5 +1,10 @@
 import { posix } from 'node:path';
-import type { FindingResult, Position, ResultDocument } from '../../result/index.ts';
+import type {
+  FindingResult,
+  Position,
+  ProjectSources,
+  ResultDocument,
+} from '../../result/index.ts';
 import { findAppPosition } from '../fix-text.ts';
 
 export interface ReportContext {
@@ -11,6 +16,8 @@ export interface ReportContext {
   readonly file: string;
   /** The working directory relative to the repository root; empty at the root. */
   readonly folder: string;
+  /** The lines of a CDK app that findings point to. */
+  readonly sources?: ProjectSources | undefined;
 }
 
 /**

@@ -8,11 +8,12 @@ import type {
 } from '../../result/index.ts';
 import { getCombinedVerdict } from '../../result/index.ts';
 import { describeAcceptance } from '../acceptance-text.ts';
-import { getResourceName } from '../constructs.ts';
+import { getResourceName, omitResourceStep } from '../constructs.ts';
 import { omitRepeatedFaults } from '../environment-text.ts';
+import { locateFinding, omitSynthesizedDiff } from '../finding-location.ts';
 import { omitRepeatedTitle } from '../finding-text.ts';
 import { type FixText, formatFix, omitRepeatedCode } from '../fix-text.ts';
-import { formatOrigins } from '../origin-text.ts';
+import { formatOrigins, omitProvidedValues } from '../origin-text.ts';
 import { describeNextStep } from '../proof-text.ts';
 import { describeRetries, describeSkippedRetries } from '../retry-text.ts';
 import { omitSimulatedIds } from '../simulated-ids.ts';
@@ -20,6 +21,7 @@ import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatCause, formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, shortenTaskId } from '../text.ts';
 import { formatCombinedVerdict, toWords } from '../verdict-text.ts';
+import type { ReportContext } from './context.ts';
 import { type LabeledList, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
 import { escapeMarkup } from './markup.ts';
 import { DIAGRAM_STYLE, renderNetworkDiagram } from './network-diagram.ts';
@@ -32,12 +34,7 @@ import {
   type ReasonFilter,
   type StackOutline,
 } from './outline.ts';
-import {
-  findStackReason,
-  formatFindingLocation,
-  formatFindingTitle,
-  formatStackSummary,
-} from './summaries.ts';
+import { findStackReason, formatFindingTitle, formatStackSummary } from './summaries.ts';
 import { renderTimeline, TIMELINE_STYLE } from './timeline.ts';
 
 const STYLE = `
@@ -64,7 +61,10 @@ article p, article ul { margin: .5rem 0; } .failures { margin: 0; padding-left: 
 .stack { margin: .5rem 0; } .stack[open] { margin-bottom: 2rem; }${DIAGRAM_STYLE}${TIMELINE_STYLE}`;
 
 /** Renders a self-contained page without scripts. */
-export function renderHtmlReport(document: ResultDocument): string {
+export function renderHtmlReport(
+  document: ResultDocument,
+  { sources }: Pick<ReportContext, 'sources'> = {},
+): string {
   const result = omitRepeatedFaults(omitSimulatedIds(document));
   const skipped = describeSkippedStacks(result);
   const names = [...result.stacks, ...skipped].map(({ stackName }) => stackName).join(', ');
@@ -77,7 +77,7 @@ export function renderHtmlReport(document: ResultDocument): string {
     ]),
   );
   const stacks = outlineStacks(result).map((outline, index) =>
-    renderStack(outline, result, index, filterReason),
+    renderStack(outline, result, index, filterReason, sources),
   );
   const { sentences, block } = describeAcceptance(result, true);
   return renderPage(title, [
@@ -87,7 +87,7 @@ export function renderHtmlReport(document: ResultDocument): string {
       ({ stackName, why }) =>
         `<header class="warning"><h2><span class="warning">skipped</span> ${escapeMarkup(stackName)}</h2><p>${escapeMarkup(why)}</p></header>`,
     ),
-    ...listUnassignedFindings(result).map((finding) => renderFinding(finding, result)),
+    ...listUnassignedFindings(result).map((finding) => renderFinding(finding, result, sources)),
     ...sentences.map((text) => `<p>${escapeMarkup(text)}</p>`),
     ...(block.length > 0 ? [`<pre>${block.map(escapeMarkup).join('\n')}</pre>`] : []),
     ...renderProof(result),
@@ -147,6 +147,7 @@ function renderStack(
   result: ResultDocument,
   index: number,
   filterReason: ReasonFilter,
+  sources: ReportContext['sources'],
 ): string {
   const { stack, findings, isFolded } = outline;
   const { stackName } = stack;
@@ -156,18 +157,19 @@ function renderStack(
   const notes = findings.filter(({ severity }) => severity === 'note');
   const renderAll = (list: readonly FindingResult[]) =>
     omitRepeatedCode(list)
-      .map((finding) => renderFinding(finding, result))
+      .map((finding) => renderFinding(finding, result, sources))
       .join('\n');
   const names = new Map(stack.resources.map((entry) => [entry.logicalId, getResourceName(entry)]));
+  const name = (logicalId: string): string => names.get(logicalId) ?? logicalId;
   const resources = stack.resources.map(({ logicalId, type, status, statusReason }) => [
-    logicalId,
+    name(logicalId),
     type,
     status,
     statusReason ?? '',
   ]);
   const events = stack.events.map(({ at, logicalId, status, statusReason }) => [
     at,
-    logicalId,
+    name(logicalId),
     status,
     statusReason ?? '',
   ]);
@@ -263,17 +265,19 @@ function renderContainerOutput(
   return [`<p>${title}</p><pre>${escapeMarkup(logTail.map(sanitizeText).join('\n'))}</pre>`];
 }
 
-export function renderFinding(finding: FindingResult, result: ResultDocument): string {
-  const { severity, code, where, constructPath, appSource, evidence } = finding;
+export function renderFinding(
+  finding: FindingResult,
+  result: ResultDocument,
+  sources?: ReportContext['sources'],
+): string {
+  const { severity, code, constructPath, evidence } = finding;
   const hint = omitRepeatedTitle(finding);
-  const fix = formatFix(finding);
-  const definedAt = appSource && `Defined at ${formatSourceLocation(appSource)}`;
-  const parts = [formatFindingLocation(finding), constructPath, definedAt, formatCause(finding)];
+  const fix = formatFix(omitSynthesizedDiff(finding, sources));
+  const { at, lineText } = locateFinding(finding, sources);
+  const resource = constructPath && omitResourceStep(constructPath);
+  const parts = [at && formatSourceLocation(at), resource, formatCause(finding)];
   const location = parts.filter((part) => part !== undefined).join('  ');
-  const lines = [
-    location,
-    ...(where === null ? [] : [`${where.line} | ${sanitizeText(where.lineText)}`]),
-  ];
+  const lines = [location, ...(at && lineText ? [`${at.line} | ${sanitizeText(lineText)}`] : [])];
   return [
     `<article class="${severity}">`,
     `<h3>${escapeMarkup(formatFindingTitle(finding))} <code>${escapeMarkup(code)}</code></h3>`,
@@ -281,7 +285,9 @@ export function renderFinding(finding: FindingResult, result: ResultDocument): s
     ...(hint === undefined ? [] : [`<p>→ ${escapeMarkup(abbreviateAssets(hint))}</p>`]),
     ...(location === '' ? [] : [`<pre>${escapeMarkup(lines.join('\n'))}</pre>`]),
     renderList(
-      evidence.map(({ text }) => abbreviateAssets(text)).concat(formatOrigins(finding) ?? []),
+      evidence
+        .map(({ text }) => abbreviateAssets(text))
+        .concat(formatOrigins(omitProvidedValues(finding)) ?? []),
     ),
     ...(fix === undefined
       ? []
