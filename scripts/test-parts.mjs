@@ -4,7 +4,7 @@ import { SAFETY_TESTS, SUITES } from './ci/suites.mjs';
 
 /** Suites that need an external program. Each has its own command. */
 const EXTERNAL =
-  /^test\/(applications|cdk|ci|clients|docker|editors|kubernetes|sam|servers|browser|terraform)\//;
+  /^test\/(applications|cdk|ci|clients|docker|editors|kubernetes|pull-requests|sam|servers|browser|terraform)\//;
 
 /** `npm test` runs the files under these paths, unless they have the slow mark. */
 export const QUICK_PATHS = [

@@ -30,6 +30,7 @@ jobs:
             browser,
             applications,
             servers,
+            pull-requests,
             editors,
             package,
             wine,

@@ -237,6 +237,14 @@ export const SUITES = {
       ['servers', 25, 'scripts/with-servers.sh scripts/with-docker.sh npm run test:servers'],
     ],
   },
+  'pull-requests': {
+    paths: [
+      ...under('src/', 'features/check/', 'features/stacks/', 'deploy/'),
+      'docs/guides/ci.md',
+      'test/pull-requests/',
+    ],
+    stages: [['pull-requests', 60, 'scripts/with-docker.sh npm run test:pull-requests']],
+  },
   editors: {
     paths: ['src/cli/lsp/', 'src/cli/mcp/', 'editors/', 'test/editors/'],
     nodeTests: [...under('test/e2e/', 'lsp/', 'mcp'), 'test/integration/check/mcp-tools'],

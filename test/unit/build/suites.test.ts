@@ -108,7 +108,10 @@ describe('the gate and the suites', () => {
     const names = Object.keys((await importScript('ci/suites.mjs')).SUITES);
     const { strategy } = parse(read('.github/workflows/tests.yml')).jobs.test;
     assert.deepEqual(strategy.matrix.suite, ['', ...names]);
-    assert.deepEqual(read('docs/contributing/testing.md').match(/(?<=^\| `)[a-z]+(?=` )/gm), names);
+    assert.deepEqual(
+      read('docs/contributing/testing.md').match(/(?<=^\| `)[a-z-]+(?=` )/gm),
+      names,
+    );
   });
 
   test("the last release is the changelog's second", async () => {
