@@ -97,7 +97,7 @@ export const BAD: readonly BadPullRequest[] = [
   {
     title: "names a key that the data stack's secret lacks",
     edits: [inApp("'username'", "'user'")],
-    cause: [/^\w+\[TASK-LACKS\]/, /no key user\b/],
+    cause: [/^error\[TASK-LACKS\]/, /no key user\b/],
   },
   {
     title: 'warms up for 200 s, with a grace period of 60 s',

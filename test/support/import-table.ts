@@ -52,7 +52,7 @@ const EXTRA_ENTRIES = [
   /^runtime\/backing\/aws\/file-sources\.ts$/,
   /^features\/stacks\/validate\.ts$/,
   /^cloudformation\/resources\/providers\.ts$/,
-  /^runtime\/containers\/state\.ts$/,
+  /^runtime\/containers\/(state|empty-databases)\.ts$/,
 ];
 /** The code that reads a project. */
 const PROJECT_READERS = /^(input|deploy|features\/check)\//;

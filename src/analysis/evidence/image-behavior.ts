@@ -5,6 +5,7 @@ import {
   parseDaemonRejection,
   parseDependencyError,
   parseMissingProgram,
+  parseMissingSecretKey,
   type TaskView,
 } from '../../base/events/index.ts';
 import type { ImageBehavior, PullResult } from '../../input/scenario/index.ts';
@@ -31,7 +32,7 @@ const OUTPUT_LINES = 20;
  * Infers an image's behavior from the newest task in which its container failed, or else the newest
  * task.
  * @param tasks - Newest first.
- * @returns Undefined if no task has the container.
+ * @returns Undefined if no task has tried to run the container.
  */
 export function inferImageBehavior(
   tasks: readonly TaskView[],
@@ -44,6 +45,8 @@ export function inferImageBehavior(
   const sample = samples.find(({ task, container }) => showsFailure(task, container)) ?? samples[0];
   if (sample === undefined) return undefined;
   const { task, container } = sample;
+  // No program of a task has run if its secret lacks a key.
+  if (task.containers.some(({ reason }) => parseMissingSecretKey(reason ?? ''))) return undefined;
   const output = truncateOutput(container.logTail, OUTPUT_LINES);
   return { output, ...inferExit(task, container, defined), ...inferHealth(container, task) };
 }

@@ -59,6 +59,7 @@ export interface LintProblem
       | 'message'
       | 'relation'
       | 'harm'
+      | 'awaited'
     >
   > {
   /** The path from the template root. It determines the finding's resource and location. */

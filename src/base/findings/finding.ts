@@ -67,8 +67,8 @@ export interface FindingDescription {
   readonly harm?: 'data-loss' | 'manual-step' | 'image';
   /** Why the fault is not certain or does no harm, as a clause. */
   readonly excuse?: string;
-  /** @internal The names by which a script or a README can describe the manual step. */
-  readonly awaited?: readonly string[];
+  /** @internal The stated name of the secret or repository of a manual step, and the missing key. */
+  readonly awaited?: { readonly name?: string; readonly key?: string };
   /** Set if the verdict stands, although the finding's code otherwise leaves it open. */
   readonly keepsVerdict?: true;
   /** Set if the stack completes, but a service's running tasks fail or its next task does not start. */

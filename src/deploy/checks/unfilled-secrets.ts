@@ -153,6 +153,6 @@ function describeStep(
   return {
     harm: 'manual-step',
     ...(excuse && { excuse }),
-    awaited: [key, Name].filter((one) => typeof one === 'string'),
+    awaited: { ...(typeof Name === 'string' && { name: Name }), ...(key && { key }) },
   };
 }

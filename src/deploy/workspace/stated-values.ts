@@ -25,7 +25,9 @@ export function applyStatedValues(
   const added = used.filter((name) => stack?.model.parameters[name] === undefined);
   if (added[0])
     note?.(`Stack ${target.stackName} takes ${added.join(', ')} from ${file}`, 'setting');
-  const difference = `Stack ${target.stackName} keeps its values for ${kept.join(', ')}, although ${file} states others. To use those, add --config ${quoteShellWord(file)}`;
+  // The configuration's project can have another name for the stack.
+  const name = target.fromAssembly ? '' : ` --stack-name ${quoteShellWord(target.stackName)}`;
+  const difference = `Stack ${target.stackName} keeps its values for ${kept.join(', ')}, although ${file} states others. To use those, add --config ${quoteShellWord(file)}${name}`;
   if (kept[0]) note?.(difference);
   const stated = {
     parameters: Object.fromEntries(used.map((name) => [name, parameters[name] ?? ''])),

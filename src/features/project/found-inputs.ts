@@ -8,13 +8,14 @@ import { resolveStackName, resolveTarget } from '../../deploy/targets/resolve-ta
 import { readScenario } from '../../deploy/targets/scenario-input.ts';
 import type { StackTarget, Targets } from '../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../deploy/workspace/stored-parameters.ts';
+import { readProjectConfig } from '../../input/discovery/index.ts';
 import type { ProjectLocation, SearchArea } from './locate-project.ts';
 import { addImages } from './project-images.ts';
 import type { ProjectRequest } from './project-request.ts';
 import { createEntryCheck, loadProjectTarget, type ProjectTarget } from './project-target.ts';
 import { readProjectValues, toProjectOptions } from './project-values.ts';
 
-/** Adds the project's images, and notes the settings that differ. A fault of the project is only a note. */
+/** Adds the project's images, and notes the settings that differ. A fault of the project is only a note, unless it hides stated values. */
 export async function addFoundInputs(
   stacks: readonly StackTarget[],
   request: ProjectRequest,
@@ -22,9 +23,15 @@ export async function addFoundInputs(
   { folders }: SearchArea,
 ): Promise<Targets & Pick<ProjectInputs, 'listUnusedEntries'>> {
   let profiled = stacks;
+  let statesValues = false;
   try {
+    const { parameters, stacks: entries = {} } = readProjectConfig(location.root)?.settings ?? {};
+    statesValues = [parameters, ...Object.values(entries).map((one) => one.parameters)].some(
+      Boolean,
+    );
     const found = await loadProjectTarget(request, location, folders);
     profiled = await addStatedValues(stacks, request, found);
+    statesValues = false;
     profiled = await addImages(profiled, request, found);
     const load = (selected: ProjectRequest) => loadProjectTarget(selected, location, folders);
     return {
@@ -34,6 +41,8 @@ export async function addFoundInputs(
     };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
+    // A deployment without the stated values would be about another stack.
+    if (statesValues && error.code === 'InvalidOption') throw error;
     const place = error.span ? ` (${error.span.file}:${error.span.line})` : '';
     const note = `The project's settings were not read: ${error.message}${place}`;
     return { stacks: profiled, notes: [note] };
@@ -147,7 +156,7 @@ function findOtherValues(
   const isOtherName = identity.stackName !== resolveStackName(request);
   const [isOtherAccount, isOtherRegion] = [isOtherPlace('accountId'), isOtherPlace('region')];
   const differences = {
-    'the stack name': isOtherName,
+    'the stack name': isOtherName && !found.stack?.isNameGuessed,
     'the account': isOtherAccount,
     'the Region': isOtherRegion,
     'the scenario': scenario !== undefined,

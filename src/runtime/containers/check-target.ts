@@ -85,7 +85,10 @@ async function findListener(
     await access.readSocketTable(task, check.container, signal),
   );
   // Another port may belong to another container of the task.
-  return task.spec.containers.length === 1 || listens?.isLocal ? listens : undefined;
+  const isAlone = Object.entries(task.containers).every(
+    ([name, { status }]) => name === check.container || status !== 'running',
+  );
+  return isAlone || listens?.isLocal ? listens : undefined;
 }
 
 /** Returns undefined if the response passes, or is what a slow start looks like. */

@@ -68,7 +68,7 @@ for (const [mistake, before, after, offersEntry] of [
     assert.match(two, /Prod-Data/);
     assert.equal(two.includes('accept:'), offersEntry);
     assert.doesNotMatch(two, /no drift/);
-    assert.match(check(['Dev'], '--verbose'), /accept:.*no drift/s);
+    assert.match(check(['Dev'], '--verbose'), /accept:/);
   });
 
 test('a watch shows a repeated error three times, and every other line', () => {

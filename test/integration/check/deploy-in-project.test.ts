@@ -267,6 +267,16 @@ test('an invalid configuration stops deploy only if an option selects it', (t) =
   assert.equal(overcast([...DEPLOY, '--config', 'overcast-cfn.yml'], directory).code, 2);
 });
 
+test('a key that matches no stack does not hide the stated values', (t) => {
+  const run = (config: string) =>
+    overcast(DEPLOY, writeProjectFolder(t, { ...FILES, 'overcast-cfn.yml': config }));
+  const unknown = 'stacks: { nope: { dependsOn: [] } }\n';
+  assert.equal(run(unknown).code, 0);
+  const { code, stderr } = run(`parameters: { Cpu: 300 }\n${unknown}`);
+  assert.equal(code, 2);
+  assert.match(stderr, /no stack named nope/);
+});
+
 test('in a large project, deploy searches near the template, and says so', (t) => {
   const many = Array.from({ length: 2001 }, (_, index) => [`src/lib/${index}.txt`, ''] as const);
   const directory = writeProjectFolder(t, {

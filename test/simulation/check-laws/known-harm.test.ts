@@ -135,6 +135,26 @@ test('a retained store that moves to another stack blocks, and a bucket of logs 
   );
 });
 
+test('a retained store is lost to a new one in a nested stack, but not to an unrelated one', (t) => {
+  const Store = { Type: 'AWS::DynamoDB::Table', Properties: KEYS, DeletionPolicy: 'Retain' };
+  const Data = { Type: 'AWS::CloudFormation::Stack', Properties: { TemplateURL: './data.json' } };
+  const base = { 'web.json': writeStack({ Store }) };
+  const nested = {
+    'web.json': writeStack({ Data }),
+    'data.json': JSON.stringify({ Resources: { Store } }),
+  };
+  assertDecision(t, base, nested, 'DATA-LOSS');
+  assertDecision(t, nested, { 'web.json': writeStack({ Next: Data }) }, 'DATA-LOSS');
+  const Other = { ...Store, Properties: { ...KEYS, TableName: 'audit' } };
+  assertDecision(t, base, { 'web.json': writeStack({ Other }) }, /nothing takes its place/);
+  assertDecision(
+    t,
+    { 'web.json': writeStack({ Store }, toVariable({ Ref: 'Store' })) },
+    { 'web.json': writeStack({ Other }, toVariable({ Ref: 'Other' })) },
+    'DATA-LOSS',
+  );
+});
+
 const toVariable = (Value) => ({ container: { Environment: [{ Name: 'VALUE', Value }] } });
 
 /** Puts the resources in a stack that exports the value to that of the service. */
@@ -154,6 +174,7 @@ const PUT = `aws secretsmanager put-secret-value --secret-id "$ID" --secret-stri
 const GENERATED = {
   GenerateSecretString: { SecretStringTemplate: '{"user":"shop"}', GenerateStringKey: 'password' },
 };
+const NAMED = { ...GENERATED, Name: 'login' };
 
 /** What the project says about the step, and whether that is in time for an earlier stack and for the same one. */
 const PUSHES = [
@@ -161,6 +182,14 @@ const PUSHES = [
   [script(deploy('data'), deploy('web'), PUSH), false, false],
   [script(deploy('data'), PUSH, deploy('web')), true, false],
   [script(deploy('data'), deploy('web', ' &'), PUSH), true, true],
+  [script(deploy('data'), 'docker push acme/docs:1', deploy('web')), false, false],
+  [
+    script(deploy('data'), `docker push ${OWN_IMAGE.replace('web', 'docs')}`, deploy('web')),
+    false,
+    false,
+  ],
+  [script(deploy('data'), `./gradlew jib --image=${OWN_IMAGE}`, deploy('web')), true, false],
+  [script(deploy('data'), `crane copy nginx:1 ${OWN_IMAGE}`, deploy('web')), true, false],
   [{ 'README.md': 'Deploy the repository, and push the image.' }, true, false],
   [{ 'README.md': 'Push the image while the stack is being created.' }, true, true],
 ] as const;
@@ -169,6 +198,15 @@ const FILLS = [
   [script(deploy('data'), deploy('web'), PUT), GENERATED, false],
   [script(deploy('data'), PUT.replace('token', 'other'), deploy('web')), GENERATED, false],
   [script(deploy('data'), PUT, deploy('web')), GENERATED, true],
+  [script(deploy('data'), `# ${PUT}`, deploy('web')), GENERATED, false],
+  [script(deploy('data'), PUT.replace('"$ID"', 'ci/key'), deploy('web')), NAMED, false],
+  [script(deploy('data'), PUT.replace('"$ID"', 'login'), deploy('web')), NAMED, true],
+  [
+    script(deploy('data'), PUT.replace('"$ID"', 'login').replace('token', 'other'), deploy('web')),
+    NAMED,
+    false,
+  ],
+  [{ 'README.md': 'The secret `login` is generated. Never edit it by hand.' }, NAMED, false],
   [{ 'README.md': 'Add the key `token` to the secret in the console.' }, GENERATED, true],
   [{}, { SecretString: '{"user":"CHANGE_ME"}' }, true],
   [{}, { SecretString: '{}' }, true],

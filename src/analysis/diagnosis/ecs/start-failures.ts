@@ -3,6 +3,7 @@ import {
   type ContainerView,
   parseDaemonRejection,
   parseMissingProgram,
+  parseMissingSecretKey,
   parsePortConflict,
   type TaskView,
 } from '../../../base/events/index.ts';
@@ -34,6 +35,8 @@ export function diagnoseStartFailures(
   const affected = formatTaskCount(failed.count);
   if (reason.startsWith('CannotPullContainerError'))
     return [diagnosePullFailure(service, container, affected)];
+  const key = parseMissingSecretKey(reason);
+  if (key !== undefined) return [diagnoseMissingKey(service, container, key, affected)];
   const program = parseMissingProgram(reason);
   if (program !== undefined) return [diagnoseMissingProgram(service, container, program, affected)];
   const port = parsePortConflict(reason);
@@ -53,6 +56,24 @@ function hasRecovered({ view }: FailedServiceSnapshot, failed: TaskView): boolea
     ({ deployment, startedAtMs, createdAtMs }) =>
       deployment === failed.deployment && startedAtMs !== null && createdAtMs > failed.createdAtMs,
   );
+}
+
+function diagnoseMissingKey(
+  service: FailedServiceSnapshot,
+  { name }: ContainerView,
+  key: string,
+  affected: string,
+): ServiceFailureCause {
+  const secrets = filterObjects(findContainerDefinition(service, name)?.properties['Secrets']);
+  const index = secrets.findIndex(({ ValueFrom }) => String(ValueFrom).split(':')[7] === key);
+  const use = index < 0 ? '' : ` for ${secrets[index]?.['Name']}`;
+  return {
+    code: 'TASK-LACKS',
+    title: `Container ${name} cannot start: its secret${use} has no key ${key} (${affected})`,
+    ...locateContainer(service, name, 'Secrets', ...(index < 0 ? [] : [index, 'ValueFrom'])),
+    hint: "Correct the key in ValueFrom, or add it to the secret's value.",
+    facts: { missingKey: key },
+  };
 }
 
 function getRejectionHint(rejection: string): string {

@@ -102,17 +102,21 @@ function detectHang(service: ServiceState): Hang | undefined {
   }
   // The circuit breaker ignores COMPLETED deployments (ECS rule 2.16).
   const hasBreaker = isInProgress && isCircuitBreakerActive(service, primary);
-  return hasBreaker ? undefined : detectFailureLoop(primary);
+  return hasBreaker ? undefined : detectFailureLoop(primary, service.trial !== undefined);
 }
 
-export function detectFailureLoop({ alikeFailures }: DeploymentState): Hang | undefined {
+/** @param isTrial - A single start runs without the circuit breaker that the service may have */
+export function detectFailureLoop(
+  { alikeFailures }: DeploymentState,
+  isTrial = false,
+): Hang | undefined {
   const { count, rounds, repeats, isConclusive } = alikeFailures;
   if (rounds < MIN_HANG_ROUNDS && !isConclusive) return undefined;
   const failures =
     rounds < MIN_HANG_ROUNDS
       ? `${count === 1 ? 'A task' : `${count} tasks`} did not become healthy in the time that ECS allows`
       : `${count} consecutive tasks failed in the same way`;
-  const because = `${failures}, and no circuit breaker stops the deployment`;
+  const because = isTrial ? failures : `${failures}, and no circuit breaker stops the deployment`;
   return { kind: 'fails-alike', certainty: 'likely', because, repeats };
 }
 

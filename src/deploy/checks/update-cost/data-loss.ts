@@ -4,6 +4,7 @@ import type { Finding } from '../../../base/findings/index.ts';
 import { computeChanges, type ResourceChange } from '../../../cloudformation/change-sets/index.ts';
 import { toDeployedStack } from '../../../cloudformation/engine/index.ts';
 import type { Registry } from '../../../cloudformation/schemas/index.ts';
+import type { StackModel } from '../../../input/language/index.ts';
 import {
   hasPendingToken,
   type ResourceModel,
@@ -37,7 +38,12 @@ export function findDataLoss(transition: StackTransition, registry: Registry): r
       changes.some((change) => change.Action === action && change.LogicalResourceId === logicalId),
     );
   const added = select('Add', Object.values(desired.model.resources).filter(holdsData));
-  const successors = matchSuccessors(select('Remove', stateful), added);
+  // The data of a retained resource is lost only to a user that moves on to the new one.
+  const mayReplace = (old: ResourceModel, next: ResourceModel) =>
+    !old.deletionPolicy.startsWith('Retain') ||
+    jsonEquals(old.properties, next.properties) ||
+    (isUsed(old, before.model) && isUsed(next, desired.model));
+  const successors = matchSuccessors(select('Remove', stateful), added, mayReplace);
   // A secret usually goes with its database, which matters more.
   const isSecret = ({ type }: ResourceModel) => Number(type === 'AWS::SecretsManager::Secret');
   return stateful
@@ -50,6 +56,15 @@ export function findDataLoss(transition: StackTransition, registry: Registry): r
         ? describeReplacement(transition, next, change)
         : [];
     });
+}
+
+/** A stated name can be used without a reference. */
+function isUsed({ logicalId, properties }: ResourceModel, model: StackModel): boolean {
+  const others = Object.values(model.resources).filter((one) => one.logicalId !== logicalId);
+  const text = JSON.stringify([others.map((one) => one.properties), model.outputs]);
+  return Object.entries({ ...properties, Name: logicalId }).some(
+    ([key, value]) => /(Name|Identifier)$/.test(key) && text.includes(String(value)),
+  );
 }
 
 function describeRemoval(
@@ -171,10 +186,12 @@ function classifyReplacement(
 function matchSuccessors(
   removed: readonly ResourceModel[],
   added: readonly ResourceModel[],
+  mayReplace: (old: ResourceModel, next: ResourceModel) => boolean,
 ): ReadonlyMap<ResourceModel, ResourceModel> {
   const pairs = removed.flatMap((old) =>
     added
       .filter(({ type }) => (findStoreKind(type) ?? type) === (findStoreKind(old.type) ?? old.type))
+      .filter((next) => mayReplace(old, next))
       .map((next) => {
         const names = Object.keys({ ...old.properties, ...next.properties });
         const changed = names.filter(

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { listProjectCommands, type ProjectCommand } from '../commands/index.ts';
-import { pushesImage } from '../images/pushes.ts';
+import { pushesToEcr } from '../images/pushes.ts';
 import type { ProjectFiles } from '../model.ts';
 
 /** The stack that waits for the step. */
@@ -12,11 +12,18 @@ export interface WaitingStack {
   readonly template: string;
 }
 
+interface AwaitedSecret {
+  readonly name?: string;
+  readonly key?: string;
+}
+
 const DOCUMENT = /\.(md|rst|adoc)$|(^|\/)README$/i;
 const SCRIPT = /\.(sh|bash|ps1|mk|py|ya?ml|[cm]?[jt]s)$|[Mm]akefile$|(^|\/)(bin|scripts?)\/[^./]+$/;
 const DEPLOYS = /\b(cloudformation (deploy|(create|update)-stack)|(cdk\S*|sam)( \S+)*? deploy)\b/;
 const WRITES_SECRET = /put[-_]?secret[-_]?value|update[-_]?secret/i;
 const FILLS_SECRET = /\b(fill|populate|manually|by hand|console)\b/i;
+const FORBIDS = /\b(never|do not|don't|no need)\b/i;
+const COMMENT = /^\s*(#|\/\/)/;
 const PUSHES = /\b(docker|podman|finch) push\b|\bpush\w*\b.*\bimages?\b|\bimages?\b.*\bpush/i;
 const MEANWHILE =
   /\bpush.*\b(while|during|in parallel)\b|\b(while|during|another terminal)\b.*\bpush/i;
@@ -31,10 +38,12 @@ const NEAR_LINES = 8;
 export function findTimelyPush(
   files: ProjectFiles,
   stack: WaitingStack,
+  repository: string | undefined,
   isOwnRepository: boolean,
 ): string | undefined {
   const { commands } = listProjectCommands(files);
-  const push = commands.filter(pushesImage).find((command) => {
+  const push = commands.find((command) => {
+    if (!pushesToEcr(command, repository)) return false;
     const order = locateStep(command, files, stack);
     return isOwnRepository ? order === 'meanwhile' : order !== 'late';
   });
@@ -45,16 +54,13 @@ export function findTimelyPush(
   );
 }
 
-/**
- * Returns the file that stores a value in a secret in time.
- *
- * @param names - The secret's name and the key that it lacks
- */
+/** Returns the file that stores the missing key in a secret in time. */
 export function findTimelySecret(
   files: ProjectFiles,
   stack: WaitingStack,
-  names: readonly string[],
+  awaited: AwaitedSecret,
 ): string | undefined {
+  const names = Object.values(awaited);
   const late = listProjectCommands(files).commands.filter(
     (one) => WRITES_SECRET.test(one.words.join(' ')) && locateStep(one, files, stack) === 'late',
   );
@@ -62,8 +68,9 @@ export function findTimelySecret(
     const isDocument = DOCUMENT.test(path);
     const lines = isDocument || SCRIPT.test(path) ? (files.read(path)?.split('\n') ?? []) : [];
     return lines.some((text, index) => {
-      const isStep =
-        WRITES_SECRET.test(text) || (isDocument && FILLS_SECRET.test(text) && /secret/i.test(text));
+      const isStep = WRITES_SECRET.test(text)
+        ? (isDocument || !COMMENT.test(text)) && mayWrite(lines.slice(index), awaited)
+        : isDocument && FILLS_SECRET.test(text) && /secret/i.test(text) && !FORBIDS.test(text);
       if (!isStep || late.some(({ file, line }) => file === path && line === index + 1))
         return false;
       const near = lines.slice(Math.max(0, index - NEAR_LINES), index + NEAR_LINES).join(' ');
@@ -71,6 +78,16 @@ export function findTimelySecret(
       return names.length === 0 || names.some((name) => words.includes(name));
     });
   });
+}
+
+/** A command that spells out another secret, or a value without the key, does not supply it. */
+function mayWrite(lines: readonly string[], { name, key }: AwaitedSecret): boolean {
+  const end = lines.findIndex((line) => !/\\\s*$/.test(line));
+  const command = lines.slice(0, end + 1).join(' ');
+  const [, id] = /--secret-id[ =]["']?([\w/+@.-]+)["']?(?:\s|$)/.exec(command) ?? [];
+  const isOtherSecret = id !== undefined && name !== undefined && id !== name && /[a-z]/.test(id);
+  const isLiteral = /--secret-string[ =]["']\{.*\}["']/.test(command) && !command.includes('...');
+  return !isOtherSecret && !(isLiteral && key !== undefined && !command.includes(key));
 }
 
 /** A step is late if its script has waited for the stack before it, and does not deploy that again. */

@@ -15,6 +15,9 @@ interface Pushed {
 }
 
 const PUSH_COMMAND = /^(?:sudo )?(?:docker|podman|finch) (?:image )?push /;
+/** Tools that push without Docker. Their image can be in a build file. */
+const PUBLISHER =
+  /(?:gradlew?|mvnw?) (?:\S+ )*\S*(?:\bjib(?::build)?|publishImage\S*)(?: |$)|\b(?:crane|skopeo|regctl image) (?:copy|cp|push|sync)\b|\bko (?:build|publish)\b|kaniko\/executor|\bpack build .*--publish|\bbuildah push|imagetools create/;
 const COMMIT = /(?<![a-z])sha1?(?![a-z])|commit|RESOLVED_SOURCE_VERSION/i;
 
 /** Returns the file of a command that may push an image. */
@@ -24,8 +27,14 @@ export function findImagePusher(files: ProjectFiles, image: string): string | un
   )?.file;
 }
 
-export function pushesImage(command: ProjectCommand): boolean {
-  return listPushed(command).length > 0;
+/** Whether a command may push to a repository of Amazon ECR, whose name can be unknown. */
+export function pushesToEcr(command: ProjectCommand, name: string | undefined): boolean {
+  return listPushed(command).some(({ text }) => {
+    const { registry, repository } = splitImageName(text);
+    if (text.startsWith(UNKNOWN)) return true;
+    const isEcr = registry.includes('.ecr.') || registry.includes(UNKNOWN);
+    return isEcr && (name === undefined || fitsPattern(repository, name));
+  });
 }
 
 function listPushed(command: ProjectCommand): readonly Pushed[] {
@@ -37,6 +46,10 @@ function listPushed(command: ProjectCommand): readonly Pushed[] {
       .slice(words.indexOf('push') + 1)
       .filter(({ text }) => !text.startsWith('-'))
       .map((one) => (suffix ? { text: one.text + suffix, origins: [] } : one));
+  }
+  if (PUBLISHER.test(words.join(' '))) {
+    const named = words.filter((word) => word.includes('.ecr.')).at(-1);
+    return [{ text: named?.replace(/^-\S*?=|^docker:\/\//, '') ?? UNKNOWN, origins: [] }];
   }
   const tags = readOptions(command)?.tags ?? [];
   if (action === undefined) {

@@ -82,7 +82,9 @@ export const emptyRepositoryRule: LintRule = {
 
 function toEmptyRepositoryProblem({ service, repository, problem }: Use): LintProblem {
   const sharedCause = { key: repository.name, effect: service };
-  return { ...problem, harm: 'manual-step', facts: { creationFault: 'contents', sharedCause } };
+  const facts = { creationFault: 'contents', sharedCause } as const;
+  const [name] = repository.subject.names;
+  return { ...problem, harm: 'manual-step', facts, ...(name && { awaited: { name } }) };
 }
 
 /** A repository has its own stack so that images can be pushed in between, so this is one note. */

@@ -4,13 +4,14 @@ import { isGuess, jsonEquals } from '../../../../base/common/index.ts';
 import { toForwardSlashes } from '../../../../base/host/index.ts';
 import { NO_SUCCESSOR } from '../../../../deploy/checks/update-cost/data-loss.ts';
 import { isDeployed } from '../../../../deploy/outcomes/stack-outcome.ts';
+import { expandTarget } from '../../../../deploy/targets/expand-target.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 import {
   findTimelyPush,
   findTimelySecret,
   type ProjectFiles,
 } from '../../../../input/discovery/index.ts';
-import { viewTemplate } from '../../../../input/language/index.ts';
+import { viewStack, walkStack } from '../../../../input/language/index.ts';
 import {
   type FindingResult,
   findOwningStack,
@@ -56,24 +57,31 @@ function weighLoss(
       };
 }
 
-/** Names the stack that gains a resource like the removed one. */
-function findNewHome(
-  { stackName, logicalId }: FindingResult,
-  { head, base }: Versions,
-): string | undefined {
-  const list = (stacks: Versions['head'], name: string) =>
-    stacks
-      .filter((one) => one.stackName === name)
-      .flatMap(({ template }) => viewTemplate(template).listResources());
-  const old = list(base, stackName).find((one) => one.logicalId === logicalId);
-  return head.find((stack) =>
-    list(head, stack.stackName).some(
-      (next) =>
-        next.type === old?.type &&
-        list(base, stack.stackName).every((one) => one.logicalId !== next.logicalId) &&
-        (next.logicalId === logicalId || jsonEquals(next.properties, old.properties)),
-    ),
-  )?.stackName;
+/** Names the stack, top-level or nested, that gains a resource like the removed one. */
+function findNewHome(finding: FindingResult, { head, base }: Versions): string | undefined {
+  const list = (stacks: Versions['head']) =>
+    stacks.flatMap((stack) =>
+      walkStack(viewStack(expandTarget(stack))).flatMap((view) =>
+        view.listResources().map((resource) => {
+          const home = [stack.stackName, ...view.path].join('/');
+          return { root: stack.stackName, home, id: `${home}/${resource.logicalId}`, resource };
+        }),
+      ),
+    );
+  const [before, after] = [list(base), list(head)];
+  const omit = (all: typeof before, others: typeof before) => {
+    const ids = new Set(others.map(({ id }) => id));
+    return all.filter(({ id }) => !ids.has(id));
+  };
+  const root = findOwningStack(finding, base);
+  const old = omit(before, after).find(
+    (one) => one.root === root && one.resource.logicalId === finding.logicalId,
+  )?.resource;
+  return omit(after, before).find(
+    ({ resource: next }) =>
+      next.type === old?.type &&
+      (next.logicalId === old.logicalId || jsonEquals(next.properties, old.properties)),
+  )?.home;
 }
 
 /** The only Dockerfile is a guess once its port differs from the container's. The base shows that it fits. */
@@ -104,8 +112,8 @@ function weighStep(finding: FindingResult, files: ProjectFiles, { head }: Versio
   };
   // A repository of an earlier stack has only a note, because the image can be pushed in between.
   const file = finding.awaitsSecret
-    ? findTimelySecret(files, stack, finding.awaited ?? [])
-    : findTimelyPush(files, stack, finding.severity !== 'note');
+    ? findTimelySecret(files, stack, finding.awaited ?? {})
+    : findTimelyPush(files, stack, finding.awaited?.name, finding.severity !== 'note');
   if (file !== undefined) return { ...finding, excuse: `${file} takes the step in time` };
   const text = 'No script or README of the project takes this step before the service needs it';
   return {

@@ -61,9 +61,6 @@ export function formatRepeatedCommand(
     'check',
     ...listOptions(request),
     ...listContext(request),
-    ...(request.onlyNew ? ['--only-new'] : []),
-    ...(request.strict ? ['--strict'] : []),
-    ...(request.failOn ? [`--fail-on ${request.failOn}`] : []),
   ];
   const end = words.includes('--') ? words.indexOf('--') : words.length;
   return formatCommandLine(
@@ -131,6 +128,9 @@ function listOptions(request: CheckRequest): readonly string[] {
     ),
     ...(runtime === 'docker' ? ['--runtime docker'] : []),
     ...(request.fromAws ? ['--from-aws'] : []),
+    ...(request.onlyNew ? ['--only-new'] : []),
+    ...(request.strict ? ['--strict'] : []),
+    ...(request.failOn ? [`--fail-on ${request.failOn}`] : []),
     ...(parameters.length > 0 ? ['--parameter-overrides'] : []),
     ...parameters.map((name) => `${quoteShellWord(name)}=<value>`),
   ];
