@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { CliContext } from '../../src/cli/app.ts';
@@ -79,21 +79,50 @@ const SURFACES = {
   ],
   'result-schema': () => describeJson(readJson('data/result.schema.json'), '#'),
   'scenario-schema': () => describeJson(readJson('data/scenario.schema.json'), '#'),
-  // A line may be removed from this snapshot only together with a migration.
-  state: () => describeExports('src/runtime/world/index.ts', 'World'),
 };
 
-// UPDATE_GOLDEN=1 records additions. It never accepts a removal.
-for (const [name, describe] of Object.entries(SURFACES)) {
-  test(`nothing is removed from the ${name} surface`, () => {
-    const file = join(ROOT, 'test/fixtures/surface', `${name}.txt`);
-    const snapshot = readFileSync(file, 'utf8');
-    const current = new Set(describe());
-    const removed = snapshot.split('\n').filter((line) => line !== '' && !current.has(line));
-    assert.deepEqual(removed, []);
-    assertGoldenFile(file, snapshot, `${[...current].sort().join('\n')}\n`);
-  });
+/** What this release removes on purpose. The changelog has the step for each. */
+const REMOVED = ['uncheckedReason'];
+
+function readSnapshot(name: string) {
+  const file = join(ROOT, 'test/fixtures/surface', `${name}.txt`);
+  const text = readFileSync(file, 'utf8');
+  return { file, text, lines: text.split('\n').filter(Boolean) };
 }
+
+const formatSnapshot = (lines: Set<string>) => `${[...lines].sort().join('\n')}\n`;
+
+// RECORD_RELEASE=1 replaces the snapshots, on the commit of a release.
+for (const [name, describe] of Object.entries(SURFACES))
+  test(`the ${name} surface keeps that of the last release`, () => {
+    const { file, lines } = readSnapshot(name);
+    const current = new Set(describe());
+    const isKept = (line: string) => current.has(line) || REMOVED.some((one) => line.includes(one));
+    assert.deepEqual(
+      lines.filter((line) => !isKept(line)),
+      [],
+    );
+    if (process.env['RECORD_RELEASE'] === '1') writeFileSync(file, formatSnapshot(current));
+  });
+
+test('the changelog names each removal', () => {
+  const changelog = readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8');
+  assert.deepEqual(
+    REMOVED.filter((name) => !changelog.includes(name)),
+    [],
+  );
+});
+
+// UPDATE_GOLDEN=1 records additions. A line may be removed only together with a migration.
+test('nothing is removed from the state', () => {
+  const { file, text, lines } = readSnapshot('state');
+  const current = new Set(describeExports('src/runtime/world/index.ts', 'World'));
+  assert.deepEqual(
+    lines.filter((line) => !current.has(line)),
+    [],
+  );
+  assertGoldenFile(file, text, formatSnapshot(current));
+});
 
 test('the Scenario type has the keys and values of the scenario schema', () => {
   const schema = describeSchema(readJson('data/scenario.schema.json'), 'Scenario');

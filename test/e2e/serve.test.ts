@@ -91,7 +91,6 @@ test('acknowledged creations and deletions survive kill -9 and a torn write', as
   server.child.kill('SIGTERM');
   await server.exited;
   if (supports('signals')) {
-    assert.equal(getFormat(), 11);
     assert(!readdirSync(stateDir).includes('world.changes'));
   }
 });

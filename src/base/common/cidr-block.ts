@@ -59,10 +59,22 @@ export function containsBlock(outer: CidrBlock, inner: CidrBlock): boolean {
 /** AWS reserves the first four addresses of a subnet, and the last. */
 const FIRST_HOST = 4;
 
-/** Derives an address that AWS can assign in an IPv4 block of at least 16 addresses. */
-export function pickAddress({ address, prefix }: CidrBlock, seed: string): string {
+/**
+ * Returns an address that AWS can assign in an IPv4 block.
+ *
+ * @param choose - Returns an index below the number of those addresses
+ */
+export function pickHost(
+  { address, prefix }: CidrBlock,
+  choose: (count: number) => number,
+): string {
   const size = 2 ** (32 - prefix);
   const first = Number(address) - (Number(address) % size) + FIRST_HOST;
-  const host = first + nextInt(seedRandom(seed), size - FIRST_HOST - 1);
+  const host = first + choose(Math.max(1, size - FIRST_HOST - 1));
   return [24, 16, 8, 0].map((shift) => (host >>> shift) & 255).join('.');
+}
+
+/** Derives such an address from a seed. */
+export function pickAddress(block: CidrBlock, seed: string): string {
+  return pickHost(block, (count) => nextInt(seedRandom(seed), count));
 }

@@ -4,7 +4,7 @@ export type { Acceptance, AcceptanceKey } from './acceptance.ts';
 export { assert, assertDefined, assertNever } from './assert.ts';
 export { appendChoices, formatChoices, suggestChoices } from './choices.ts';
 export type { CidrBlock } from './cidr-block.ts';
-export { containsBlock, parseCidrBlock, pickAddress } from './cidr-block.ts';
+export { containsBlock, parseCidrBlock, pickAddress, pickHost } from './cidr-block.ts';
 export type { Clock, ClockWait, WakeSource } from './clock.ts';
 export { systemClock, virtualClock } from './clock.ts';
 export {
@@ -203,10 +203,13 @@ export { enableRegExpFallback } from './regexp-fallback.ts';
 export { digestSecret } from './secret-digests.ts';
 export {
   isSecretName,
+  isSettingName,
   mayBeCutShort,
   mayHoldSecret,
   mayNameSecret,
+  namesSecretVariable,
   SECRET_WORD,
+  toWords,
 } from './secret-names.ts';
 export { EXTENDED_TIMEOUT_MS, getServiceTimeoutMs } from './service-timeout.ts';
 export {

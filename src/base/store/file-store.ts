@@ -17,7 +17,7 @@ import {
 import { type Journal, openJournal } from './journal.ts';
 import { moveOldKeys } from './keys.ts';
 import { acquireFileLock, type HeldLock, isHeld } from './lock.ts';
-import { migrateWorld, STANDALONE_FORMAT } from './migrations/index.ts';
+import { CURRENT_FORMAT, LAST_REWRITTEN_FORMAT, migrateWorld } from './migrations/index.ts';
 import { openObjectStore } from './object-store.ts';
 import { restrictPermissions } from './permissions.ts';
 import { readStateFile, readWorldFile } from './state-file.ts';
@@ -71,8 +71,8 @@ export function openFileStore<W extends object>(dir: string): Store<W> {
   const worldPaths = [...Object.values(WORLD_FILES), CHANGES_FILE].map((name) => join(dir, name));
   const commit = (name: WorldName, records: object, writeWorld: () => void) =>
     write(() => {
-      const format = formats.get(name) ?? STANDALONE_FORMAT;
-      if (format < STANDALONE_FORMAT) createBackup(dir, format);
+      const format = formats.get(name) ?? CURRENT_FORMAT;
+      if (format < LAST_REWRITTEN_FORMAT) createBackup(dir, format);
       // Records reach the disk before the world that refers to them.
       writeEntries(dir, 'records', records);
       if (Object.keys(records).length > 0) syncFolder(join(dir, 'records'));
@@ -98,7 +98,7 @@ export function openFileStore<W extends object>(dir: string): Store<W> {
     saveResult: (id, result) => write(() => writeEntries(dir, 'results', { [id]: result })),
     commit: (name, world, records, keepRecords) =>
       commit(name, records, () => {
-        const content = JSON.stringify({ formatVersion: STANDALONE_FORMAT, world });
+        const content = JSON.stringify({ formatVersion: CURRENT_FORMAT, world });
         writeAtomically(join(dir, WORLD_FILES[name]), content);
         syncFolder(dir);
         prune(dir, records, keepRecords);

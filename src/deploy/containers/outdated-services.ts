@@ -3,10 +3,7 @@
 import { type TaskDefinitionArn, toEnvironmentKey } from '../../base/common/index.ts';
 import { listPhysicalResources, type Stack } from '../../cloudformation/engine/index.ts';
 import { createResolver } from '../../runtime/backends/containers/resolver.ts';
-import {
-  deriveSecretsDigest,
-  digestGivenSecrets,
-} from '../../runtime/backends/containers/task-secrets.ts';
+import { digestGivenSecrets } from '../../runtime/backends/containers/task-secrets.ts';
 import type { SensitiveValues } from '../../runtime/backends/sensitive-values.ts';
 import type { ContainerTask } from '../../runtime/containers/index.ts';
 import {
@@ -110,10 +107,7 @@ function listVersions(
   };
   if (!known?.hasSecretsFile) return { running: task, latest };
   return {
-    running: {
-      ...task,
-      secretsDigest: task.secretsDigest ?? deriveSecretsDigest(world, known, task),
-    },
+    running: { ...task, secretsDigest: task.secretsDigest ?? '' },
     latest: { ...latest, secretsDigest: digestGivenSecrets(world, known, task) },
   };
 }
@@ -134,25 +128,4 @@ export function findSuccessor(
   const [only, ...others] = declared;
   const isNewer = (only?.revision ?? 0) > (taskDefinitions[arn]?.revision ?? Infinity);
   return only && others.length === 0 && isNewer ? only.arn : arn;
-}
-
-/**
- * Assumes that the tasks of release 0.9.0 have the current values of `--secrets-file`, so that a later
- * change is detected. Returns the assumptions.
- */
-export function adoptSecrets(
-  world: World,
-  root: Stack,
-  known?: SensitiveValues,
-): readonly string[] {
-  if (!known?.hasSecretsFile) return [];
-  return listStackServices(world, root).flatMap((service) => {
-    const unknown = listLatestTasks(world, service).filter(
-      (task) => (task.secretsDigest ?? deriveSecretsDigest(world, known, task)) === undefined,
-    );
-    for (const task of unknown) task.secretsDigest = digestGivenSecrets(world, known, task);
-    return unknown.some(({ secretsDigest }) => secretsDigest !== '')
-      ? `The tasks of ${service.logicalId} have the current values of --secrets-file (an earlier release started them. To be certain, run "overcast-cfn stop" and deploy again)`
-      : [];
-  });
 }

@@ -22,11 +22,7 @@ import { getServicePath } from '../../runtime/loop/known-images.ts';
 import { createEcsContext, setStackStopped, type World } from '../../runtime/world/index.ts';
 import type { ForcedFailure } from '../containers/forced-deployment.ts';
 import { describeUndeployedVersion } from '../containers/outdated-findings.ts';
-import {
-  adoptSecrets,
-  listOutdatedServices,
-  type OutdatedService,
-} from '../containers/outdated-services.ts';
+import { listOutdatedServices, type OutdatedService } from '../containers/outdated-services.ts';
 import { listScaleAssumptions, scaleServices } from '../containers/scaled-services.ts';
 import { createServiceWatch, type JudgedService } from '../containers/service-watch.ts';
 import { isAtRest, SETTLE_TIMEOUT_MS, type StackWaiter } from '../containers/stack-waiter.ts';
@@ -146,7 +142,6 @@ export async function settleServices(
     assumptions: [
       ...listStackAssumptions(world, stack),
       ...listScaleAssumptions(world, stack),
-      ...adoptSecrets(world, stack, known),
       ...members.flatMap((member) => listListenerAssumptions(world, member.stack)),
     ],
   };

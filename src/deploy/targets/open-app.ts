@@ -54,11 +54,10 @@ export interface DockerProject {
   /** The `images` entries of the configuration. */
   readonly listedImages: readonly { readonly image: string; readonly dockerfile: string }[];
   readHints(): SetupHints;
-  /** @param searchesRepository - Whether a project without a Dockerfile takes those around it */
+  /** A project without a Dockerfile takes those of the repository around it. */
   addBuilds(
     stacks: readonly StackTarget[],
     dockerfiles: DeployRequest['dockerfiles'],
-    searchesRepository: boolean,
   ): Promise<readonly StackTarget[]>;
 }
 

@@ -153,8 +153,6 @@ export interface StackTarget extends StackIdentity, StackValues {
   /** The paths of those that no longer exist. */
   readonly lostSources?: readonly string[];
   readonly assembly?: AssemblyRecord;
-  /** See `ContainerSettings`. */
-  readonly searchesRepository?: true;
   /** Set if `deploy` adds the stack by itself, because another one needs it. */
   readonly isAdded?: true;
   /** The containers whose image the command names, also in nested stacks. */

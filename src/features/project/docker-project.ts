@@ -80,7 +80,7 @@ export function toDockerProject(request: ProjectRequest, found: ProjectTarget): 
         root ? listProjectFiles(relative('.', root) || '.') : found.loaded.files,
       );
     },
-    async addBuilds(stacks, dockerfiles, searchesRepository) {
+    async addBuilds(stacks, dockerfiles) {
       const add = (target: ProjectTarget): Promise<readonly StackTarget[]> =>
         addImages(
           stacks.map(omitProjectProfiles),
@@ -88,8 +88,7 @@ export function toDockerProject(request: ProjectRequest, found: ProjectTarget): 
           target,
           'docker',
         );
-      const isOpen = searchesRepository && !found.loaded.listsImages;
-      const wider = isOpen && (await loadRepository(request, found));
+      const wider = !found.loaded.listsImages && (await loadRepository(request, found));
       return wider ? rebaseImages(await add(wider), wider, found) : add(found);
     },
   };

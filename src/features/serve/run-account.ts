@@ -261,7 +261,7 @@ export async function runAccount(
       }),
     ).catch(translateOutage);
 
-  /** Leaves the world in one file, which earlier releases can read too. */
+  /** Leaves the world in one file. */
   const removeLog = ({ session: { world }, writer }: LoadedState) => {
     if (!writer.hasLog()) return; // Another command has saved the world since.
     markReached(world);

@@ -97,23 +97,6 @@ export function listRevertedAncestors(
   return commits.slice(0, count).map(({ parent }) => parent);
 }
 
-/** Whether another file that the work tree changes was edited with or after the commit that added a text to a file. */
-export function isEditedSince(
-  { revision: { root, prefix }, commits }: History,
-  base: ProjectFiles,
-  head: ProjectFiles,
-  added: { readonly path: string; readonly text: string },
-): boolean {
-  if (!base.read(added.path)?.includes(added.text)) return false;
-  const before = commits.map(({ change }) => change.get(prefix + added.path)?.[0]);
-  const texts = readBlobs(root, new Set(before.flatMap((id) => id ?? [])));
-  const at = before.findIndex((id) => id !== undefined && !texts.get(id)?.includes(added.text));
-  const since = at < 0 ? commits : commits.slice(0, at + 1);
-  const isEdited = (path: string): boolean =>
-    path !== added.path && since.some(({ change }) => change.has(prefix + path));
-  return listChangedFiles(base, head, isEdited).length > 0;
-}
-
 function selectCommits({ commits }: History, isSelected: (path: string) => boolean) {
   return commits
     .filter(({ change }) => [...change.keys()].some(isSelected))

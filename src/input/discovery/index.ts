@@ -49,7 +49,6 @@ export { checkEnvironment } from './environments.ts';
 export { isTracked, listProjectFiles, nameTemplate } from './files.ts';
 export {
   type History,
-  isEditedSince,
   isModified,
   listAncestors,
   listRevertedAncestors,

@@ -39,8 +39,6 @@ export interface ServiceStartResult {
   readonly outcome?: 'healthy' | 'failed' | 'not-started';
   /** The outcome of the base's version, which is tried only if that of the change is not healthy. */
   readonly baseOutcome?: 'healthy' | 'failed' | 'not-started';
-  /** Why the start of an affected service was not checked, or which edits it did not check. */
-  readonly uncheckedReason?: string;
 }
 
 /** What `check` did with one environment. */

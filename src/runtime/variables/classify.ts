@@ -1,7 +1,8 @@
 // Says what a variable of an environment file is. Withholding, masking and suggested settings all read this answer.
 
+import { toWords } from '../../base/common/index.ts';
 import { listHosts } from './hosts.ts';
-import { listSecretParts, toWords } from './secret-parts.ts';
+import { listSecretParts } from './secret-parts.ts';
 
 /** A variable with none of these is a setting. */
 export interface VariableClass {

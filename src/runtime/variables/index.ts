@@ -9,5 +9,4 @@ export {
   type Variable,
   type VariableMasks,
 } from './mask.ts';
-export { toWords } from './secret-parts.ts';
 export { listVendorKeys } from './vendor-keys.ts';

@@ -1,14 +1,14 @@
 // Finds what is secret in the value of a variable.
 
 import querystring from 'node:querystring';
-import { isDistinctive, isObject, type JsonValue } from '../../base/common/index.ts';
+import {
+  isDistinctive,
+  isObject,
+  isSettingName,
+  type JsonValue,
+  namesSecretVariable,
+} from '../../base/common/index.ts';
 
-/** Each pattern is for the words of a name, in capitals and joined by underscores. */
-const SECRET_WORD =
-  /SECRET|(?<!BY|COM|SUR)PASS(?!ENGER|IVE|PORT|THROUGH)|PWD|TOKEN(?!IZ)|KEY(?!CLOAK|WORD|SPACE|BOARD)|CREDENTIAL|WEBHOOK|MNEMONIC|(^|_)(PW|PINS?|PAT|DSN|SALT|PEPPER|SEED|OTP|O?AUTH|AUTHORIZATION|BEARER|JWT|HMAC|(?<!^NEXT_)PRIVATE|SIGNING|SIGNATURE|CREDS|LICEN[CS]E|LOGIN|COOKIE)(_|$)/;
-/** These say something about a secret, as in `TOKEN_TTL` or `REQUIRE_PASSWORD`. */
-const SETTING_WORD =
-  /(^|_)(TTL|LENGTH|LEN|SIZE|LIMIT|COUNT|ROUNDS|EXPIR[A-Z]*(_[A-Z]+)?|LIFETIME|AGE|TIMEOUT|DURATION|INTERVAL|MS|SECONDS|MINUTES|HOURS|DAYS|(EN|DIS)ABLED?|REQUIRED|SECURE|SAMESITE|MODE|TYPE|METHOD|PROVIDER|STRATEGY|DRIVER|BACKEND|ALGO?(RITHM)?|ISSUER|AUDIENCE|SCOPES?|REALM|PREFIX|NAME|ARN|PATH|FILE|DIR|DB|DATABASE|DOMAIN|HOST|PORT|REGION|VERSION|URL|URI|ENDPOINT|SOURCE|TRANSPORT|LABEL|BUCKET|USERNAME|PUBLIC_KEY)$|^(USE|ENABLE|DISABLE|REQUIRE|SKIP|ALLOW|MAX|MIN)_/;
 const SWITCH = /^(true|false|none|null|[-*.\s]*)$/i;
 const URL_LOGIN = /:\/\/(?:[^\s:/@]*:(\S{1,256})|([^\s:/@]{8,}))@/g;
 /** As in `-Ddb.password=x`, `Password=x;`, `--token x` or `?key=x`. */
@@ -22,28 +22,16 @@ const LONG_LENGTH = 12;
 const RANDOM_LENGTH_MIN = 8;
 const SAMPLE_LENGTH = 500;
 
-export function toWords(name: string): string {
-  return name
-    .replace(/([a-z\d])([A-Z])|([A-Z])([A-Z][a-z])/g, '$1$3_$2$4')
-    .replace(/[^A-Za-z\d]+/g, '_')
-    .toUpperCase();
-}
-
 /** Lists the value and the parts that a program can take from it, as far as they can be secret. */
 export function listSecretParts(name: string, value: string): readonly string[] {
   const text = value.trim().replace(/^["']|["']$/g, '');
   const json = parseStructure(text);
-  const isNamed = namesSecret(name) && !SWITCH.test(text);
+  const isNamed = namesSecretVariable(name) && !SWITCH.test(text);
   const inner = json
     ? listMembers(json, isNamed)
     : [...listPasswords(text), ...listItems(text, isNamed)];
   const whole = isNamed || inner.length > 0 ? [value, text] : [];
   return [...new Set([...whole, ...inner])].filter((part) => !SWITCH.test(part));
-}
-
-function namesSecret(name: string): boolean {
-  const words = toWords(name);
-  return SECRET_WORD.test(words) && !SETTING_WORD.test(words);
 }
 
 function parseStructure(text: string): JsonValue | undefined {
@@ -58,7 +46,7 @@ function parseStructure(text: string): JsonValue | undefined {
 
 /** In a secret, a member such as `type` or `port` still is a setting. */
 function listMembers(json: JsonValue, isSecret: boolean, key = ''): readonly string[] {
-  const isOwn = namesSecret(key) || (isSecret && !SETTING_WORD.test(toWords(key)));
+  const isOwn = namesSecretVariable(key) || (isSecret && !isSettingName(key));
   if (Array.isArray(json)) return json.flatMap((item) => listMembers(item, isOwn));
   if (isObject(json))
     return Object.entries(json).flatMap(([name, member]) => listMembers(member ?? '', isOwn, name));
@@ -68,7 +56,7 @@ function listMembers(json: JsonValue, isSecret: boolean, key = ''): readonly str
 function listPasswords(text: string): readonly string[] {
   const logins = [...text.matchAll(URL_LOGIN)].map(([, password, token = '']) => password ?? token);
   const fields = [...text.matchAll(FIELD)].flatMap(([, name, option = '', value = '']) =>
-    namesSecret(name ?? option) ? value.replace(/^["']|["']$/g, '') : [],
+    namesSecretVariable(name ?? option) ? value.replace(/^["']|["']$/g, '') : [],
   );
   return [...logins, ...fields, ...(BARE_LOGIN.exec(text)?.slice(1) ?? [])].flatMap((one) => [
     one,

@@ -457,7 +457,7 @@ export interface ContainerSettings {
   readonly givenParameters?: readonly string[];
   /** Set if each deployment builds the project's Dockerfiles. */
   readonly usesProject?: true;
-  /** Set if the Dockerfiles can lie above the project. The stacks of release 0.9.0 keep their images. */
+  /** Written by releases 0.10.0 to 0.12.0, and no longer read. */
   readonly searchesRepository?: true;
   /** The task counts of `--scale`, by service or container. */
   readonly scales?: { readonly [name: string]: number };

@@ -94,7 +94,7 @@ test('a crash is undetermined with a placeholder, and a failure with the real va
   const project = { container: { Secrets: [API_KEY] }, crash: 'ValueError: the key is malformed' };
   const { result } = await checkInDocker(t, project);
   assert.equal(result.verdict, 'undetermined');
-  assert.match(JSON.stringify(result.diagnosis), /SSM parameter \/shop\/key.*--secrets-file/);
+  assert.match(JSON.stringify(result.diagnosis), /cause is unknown.*gets only here: KEY/);
   const given = await checkInDocker(t, { ...project, secrets: { '/shop/key': 'real-value' } });
   assert.equal(given.result.verdict, 'would-hang');
 });

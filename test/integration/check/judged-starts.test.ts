@@ -377,7 +377,7 @@ test('an edit that a test value replaces is named as not checked', async (t) => 
   assert.deepEqual([hidden.result.verdict, hidden.findings], ['stable', []], hidden.text);
   assert.match(hidden.text, /the change\s+edits:\s+the\s+variable\s+MODE\s+of\s+api/);
   const other = await checkChange(t, base, write('live', '2'));
-  assert.equal(other.result.project?.services?.[0]?.uncheckedReason, undefined, other.text);
+  assert(!other.result.checklist?.some(({ status }) => status === 'unchecked'), other.text);
 });
 
 test('without a Docker daemon, the result is that of a check without a base', async (t) => {

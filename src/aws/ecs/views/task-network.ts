@@ -7,6 +7,7 @@ import {
   nextString,
   nextUuid,
   parseCidrBlock,
+  pickHost,
   seedRandom,
 } from '../../../base/common/index.ts';
 import { findSubnetZone } from '../../ec2/index.ts';
@@ -16,9 +17,7 @@ import type { EcsContext } from '../context.ts';
 import type { TaskState } from '../model.ts';
 
 /** The range for a subnet whose own is unknown. */
-const DEFAULT_RANGE = { address: 0x0a_00_00_00n, prefix: 16 };
-/** AWS reserves the first four addresses of a subnet, and the last. */
-const FIRST_HOST = 4;
+const DEFAULT_RANGE = { width: 32, address: 0x0a_00_00_00n, prefix: 16 } as const;
 const EPHEMERAL_PORTS = { first: 32_768, count: 28_232 };
 
 interface TaskInterface {
@@ -79,16 +78,9 @@ function describeTaskInterface(
   }
   const block = asText(findResource(account.other, 'AWS::EC2::Subnet', subnet)?.['CidrBlock']);
   const parsed = parseCidrBlock(block ?? '');
-  const { address, prefix } = parsed?.width === 32 && parsed.prefix <= 28 ? parsed : DEFAULT_RANGE;
-  const size = 2 ** (32 - prefix);
-  const host =
-    Number(address) -
-    (Number(address) % size) +
-    FIRST_HOST +
-    nextInt(random, size - FIRST_HOST - 1);
-  const privateIpv4Address =
-    containers[0]?.privateIpv4Address ??
-    [24, 16, 8, 0].map((shift) => (host >>> shift) & 255).join('.');
+  const range = parsed?.width === 32 && parsed.prefix <= 28 ? parsed : DEFAULT_RANGE;
+  const picked = pickHost(range, (count) => nextInt(random, count));
+  const privateIpv4Address = containers[0]?.privateIpv4Address ?? picked;
   details.push(
     { name: 'networkInterfaceId', value: `eni-${nextString(random, 17, HEX)}` },
     { name: 'macAddress', value: `02${nextString(random, 10, HEX).replace(/../g, ':$&')}` },

@@ -15,8 +15,8 @@ const MIGRATIONS: readonly Migration[] = [
 
 export const CURRENT_FORMAT = OLDEST_FORMAT + MIGRATIONS.length;
 
-/** A world without a change log is saved in this format, which more releases can read. */
-export const STANDALONE_FORMAT = 11;
+/** A migration rewrites the worlds before this format, so they get a backup. */
+export const LAST_REWRITTEN_FORMAT = 11;
 
 /** Converts a world saved in a supported format to the current one. */
 export function migrateWorld(world: JsonObject, format: number): JsonObject {

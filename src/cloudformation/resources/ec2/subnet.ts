@@ -6,14 +6,18 @@ import {
   type ResourceStore,
   toKnownString,
 } from '../../../aws/resources/index.ts';
+import type { CidrBlock } from '../../../base/common/index.ts';
 import {
   asString,
+  containsBlock,
   DEFAULT_REGION,
   DIGITS,
   defineFailure,
   type JsonObject,
   type JsonValue,
   nextString,
+  parseCidrBlock,
+  pickHost,
 } from '../../../base/common/index.ts';
 import type { AttributeContext } from '../context.ts';
 import type {
@@ -30,10 +34,7 @@ import { isTrueValue } from '../generic/rules.ts';
 import { checkVpcHasIpv6, findIpv6Conflict, IPV6_FAILURES } from './ipv6-blocks.ts';
 import { HAS_DEPENDENCIES } from './networking.ts';
 
-/** A range of IPv4 addresses, both ends included. */
-type Ipv4Range = readonly [first: number, last: number];
-
-const MIN_ADDRESSES = 16;
+const PREFIX_MAX = 28;
 
 const SUBNET_USERS: ReferencePaths = {
   'AWS::AppRunner::VpcConnector': ['Subnets'],
@@ -95,7 +96,7 @@ function findCidrConflict(
   const name = toKnownString(block) ?? '';
   const expected = parseRange(block);
   if (expected === undefined || !isKnown(name)) return undefined;
-  if (expected[1] - expected[0] + 1 < MIN_ADDRESSES) {
+  if (expected.prefix > PREFIX_MAX) {
     const hint =
       'The smallest subnet is a /28. Use a larger block, or at least 4 bits in Fn::Cidr.';
     const detail = { kind: 'invalid-request', path: ['CidrBlock'], hint };
@@ -116,7 +117,7 @@ function findCidrConflict(
   const isOutside =
     blocks.length > 0 &&
     blocks.every(
-      (vpcBlock) => isKnown(vpcBlock) && !contains(parseRange(vpcBlock) ?? expected, expected),
+      (vpcBlock) => isKnown(vpcBlock) && !containsBlock(parseRange(vpcBlock) ?? expected, expected),
     );
   return isOutside ? { name, message: `The CIDR '${name}' is invalid.` } : undefined;
 }
@@ -135,37 +136,25 @@ export function listVpcBlocks(store: ResourceStore, id: string): readonly string
 export function isOutsideBlocks(address: string, blocks: readonly string[]): boolean {
   const range = parseRange(`${address}/32`);
   return (
-    range !== undefined && blocks.every((block) => !contains(parseRange(block) ?? range, range))
+    range !== undefined &&
+    blocks.every((block) => !containsBlock(parseRange(block) ?? range, range))
   );
 }
 
-function parseRange(block: JsonValue | undefined): Ipv4Range | undefined {
-  const parts = /^(\d+)\.(\d+)\.(\d+)\.(\d+)\/(\d+)$/.exec(toKnownString(block)?.trim() ?? '');
-  if (parts === null) return undefined;
-  const [a = 0, b = 0, c = 0, d = 0, bits = 32] = parts.slice(1).map(Number);
-  const size = 2 ** (32 - bits);
-  const address = ((a * 256 + b) * 256 + c) * 256 + d;
-  const first = address - (address % size);
-  return [first, first + size - 1];
+function parseRange(text: JsonValue | undefined): CidrBlock | undefined {
+  const block = parseCidrBlock(toKnownString(text) ?? '');
+  return block?.width === 32 ? block : undefined;
 }
 
-function overlaps([first, last]: Ipv4Range, other: Ipv4Range | undefined): boolean {
-  return other !== undefined && first <= other[1] && other[0] <= last;
+function overlaps(block: CidrBlock, other: CidrBlock | undefined): boolean {
+  return other !== undefined && (containsBlock(block, other) || containsBlock(other, block));
 }
 
-function contains([first, last]: Ipv4Range, inner: Ipv4Range): boolean {
-  return first <= inner[0] && inner[1] <= last;
-}
-
-/** AWS reserves the first four addresses of a subnet and the last one. */
 export function pickSubnetAddress({ desired, store, random }: AttributeContext): string {
   const subnet = findResource(store, 'AWS::EC2::Subnet', asString(desired['SubnetId']) ?? '');
   const range = parseRange(subnet?.['CidrBlock']);
   if (range === undefined) return randomPrivateIp(random);
-  const [first, last] = range;
-  const address =
-    first + 4 + (Number(nextString(random, 6, DIGITS)) % Math.max(1, last - first - 4));
-  return [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.');
+  return pickHost(range, (count) => Number(nextString(random, 6, DIGITS)) % count);
 }
 
 /** Records subnets without an explicit zone. AWS chooses their zone, so rules cannot rely on it. */

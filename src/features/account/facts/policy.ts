@@ -8,40 +8,9 @@ export interface Permissions {
   readonly actions: readonly ReadAction[];
   /** The further IAM actions that AWS requires for these calls. */
   readonly impliedActions?: readonly string[];
-  /** Whether the failure of a `REQUIRED_ACTIONS` call leaves the verdict open. */
+  /** Whether the failure of a call leaves the verdict open. */
   readonly isRequired?: boolean;
 }
-
-/** What `check` has sent since 0.5.0. Do not extend it: existing roles must keep their verdicts. */
-const REQUIRED_ACTIONS: readonly string[] = [
-  'cloudformation:DescribeStacks',
-  'cloudformation:GetTemplate',
-  'cloudformation:ListExports',
-  'cloudformation:ListStackResources',
-  'ec2:DescribeRouteTables',
-  'ec2:DescribeSecurityGroups',
-  'ec2:DescribeSubnets',
-  'ec2:DescribeVpcEndpoints',
-  'ecr:DescribeImages',
-  'ecr:DescribePullThroughCacheRules',
-  'ecr:GetRepositoryPolicy',
-  'ecs:DescribeClusters',
-  'ecs:DescribeContainerInstances',
-  'ecs:DescribeTasks',
-  'ecs:ListContainerInstances',
-  'ecs:ListTasks',
-  'iam:GetPolicy',
-  'iam:GetPolicyVersion',
-  'iam:GetRole',
-  'iam:GetRolePolicy',
-  'iam:ListAttachedRolePolicies',
-  'iam:ListRolePolicies',
-  'logs:DescribeLogGroups',
-  'secretsmanager:DescribeSecret',
-  'secretsmanager:GetResourcePolicy',
-  'ssm:DescribeParameters',
-  'ssm:GetParameter',
-] satisfies ReadAction[];
 
 /** IAM lists the operations of Cloud Control under CloudFormation. */
 export function toIamAction(action: string): string {
@@ -58,7 +27,7 @@ export function classifyFailure(
   unchecked: UncheckedFact[],
 ): ReadError {
   const { action, kind, code, message } = error;
-  if (kind === 'throttled' || (isRequired && REQUIRED_ACTIONS.includes(action))) return error;
+  if (kind === 'throttled' || isRequired) return error;
   const named = message.match(/[\w-]+:\w+/g)?.find((one) => impliedActions.includes(one));
   const denied = named ?? toIamAction(action);
   const cause =

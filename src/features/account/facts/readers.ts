@@ -1,7 +1,7 @@
 // `check` and `deploy` read an account through the `Reader`s of `features/account/facts`, one for
 // each kind of resource. A reader declares the only actions that it can send, and the documented
-// policy is generated from them. Do not extend `REQUIRED_ACTIONS`: a denied new read must keep the
-// verdict.
+// policy is generated from them. Give a new action an optional reader, so that a role without it
+// keeps its verdict.
 //
 // `explain` first reads the stack or service, and then what its failures name. Each `NamedKind` in
 // `features/account/named/kinds.ts` finds IDs in AWS's messages and responses, reads them with a

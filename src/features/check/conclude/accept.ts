@@ -1,14 +1,9 @@
 // Applies the entries under `accept`, and offers one for everything that still blocks the change.
 
-import {
-  type Acceptance,
-  type AcceptanceKey,
-  CONFIG_FILES,
-  memoize,
-} from '../../../base/common/index.ts';
+import { type Acceptance, type AcceptanceKey, CONFIG_FILES } from '../../../base/common/index.ts';
 import { findExemption } from '../../../base/findings/index.ts';
-import { join, relative } from '../../../base/host/index.ts';
-import { isEditedSince, readHistory, readProjectConfig } from '../../../input/discovery/index.ts';
+import { join } from '../../../base/host/index.ts';
+import { readProjectConfig } from '../../../input/discovery/index.ts';
 import {
   type ChecklistEntry,
   canBeAccepted,
@@ -21,7 +16,6 @@ import {
   type StackResult,
 } from '../../../output/result/index.ts';
 import type { SimulatedProject } from '../inspect/source.ts';
-import type { IdentifiedChange } from './acceptance-keys.ts';
 
 /** The verdicts stay as they are. */
 export async function applyAcceptances(
@@ -48,25 +42,9 @@ export async function applyAcceptances(
     await import('./acceptance-keys.ts')
   ).createKeyReader(project, result, getJudged);
   const file = config?.file ?? join(files.directory, CONFIG_FILES[0]);
-  const isSpent = memoize(
-    (digest: string) =>
-      base !== undefined &&
-      !base.isGiven &&
-      isEditedSince(readHistory(base.revision), base.files, files, {
-        path: relative(files.directory, file),
-        text: digest,
-      }),
-  );
-  const chooseKey = ({ key, earlierDigest }: IdentifiedChange): AcceptanceKey => {
-    const earlier = { ...key, change: earlierDigest };
-    const isEarlier = !findExemption(given, key) && findExemption(given, earlier);
-    return isEarlier && !isSpent(earlierDigest) ? earlier : key;
-  };
   const keys = new Map<FindingResult | ChecklistEntry, AcceptanceKey>([
-    ...result.diagnosis
-      .filter(canBeAccepted)
-      .map((one) => [one, chooseKey(identifyFinding(one))] as const),
-    ...listUncheckedEntries(result).map((one) => [one, chooseKey(identifyEntry(one))] as const),
+    ...result.diagnosis.filter(canBeAccepted).map((one) => [one, identifyFinding(one)] as const),
+    ...listUncheckedEntries(result).map((one) => [one, identifyEntry(one)] as const),
   ]);
   const diagnosis = result.diagnosis.map((finding) => {
     const key = keys.get(finding);

@@ -24,17 +24,11 @@ import {
 } from '../../../output/result/index.ts';
 import { reviewChanges } from '../inspect/review-changes.ts';
 import type { SimulatedProject } from '../inspect/source.ts';
-import { digestChange, omitAllVarying, omitGenerated } from './change-digest.ts';
-
-export interface IdentifiedChange {
-  readonly key: AcceptanceKey;
-  /** The digest that release 0.8.0 printed. Changes that differ only in hashes and times share it. */
-  readonly earlierDigest: string;
-}
+import { digestChange, omitGenerated } from './change-digest.ts';
 
 export interface KeyReader {
-  identifyFinding(finding: FindingResult): IdentifiedChange;
-  identifyEntry(entry: ChecklistEntry): IdentifiedChange;
+  identifyFinding(finding: FindingResult): AcceptanceKey;
+  identifyEntry(entry: ChecklistEntry): AcceptanceKey;
   /** Whether no later change to the stack could be checked while it has this error. */
   hidesStack(finding: FindingResult): boolean;
 }
@@ -70,19 +64,15 @@ export function createKeyReader(
     place: Place | undefined,
     fault: unknown,
     edits: readonly Edit[],
-  ): IdentifiedChange => {
-    const select = (omit: EditFilter): readonly Edit[] => selectEdits(edits, place, project, omit);
-    const key = {
-      finding,
-      subject,
-      ...(place?.environment !== undefined && { environment: place.environment }),
-      change: digestChange(
-        fault,
-        select((all) => omitGenerated(all, isInSources)),
-      ),
-    };
-    return { key, earlierDigest: digestChange(fault, select(omitAllVarying), true) };
-  };
+  ): AcceptanceKey => ({
+    finding,
+    subject,
+    ...(place?.environment !== undefined && { environment: place.environment }),
+    change: digestChange(
+      fault,
+      selectEdits(edits, place, project, (all) => omitGenerated(all, isInSources)),
+    ),
+  });
   const directories = [project.loaded.files.directory, project.outdir];
   return {
     identifyFinding(finding) {

@@ -31,17 +31,8 @@ function eraseVarying(value: JsonValue, kept: readonly string[] = []): JsonValue
   return text === String(value) ? value : text;
 }
 
-/** Leaves out the edits that release 0.8.0 took for generated: those of any hash or time in a string. */
-export function omitAllVarying(edits: readonly Edit[]): readonly Edit[] {
-  return edits.filter(
-    ({ source, had, has }) =>
-      source === 'file' || typeof has !== 'string' || eraseVarying(had) !== eraseVarying(has),
-  );
-}
-
-/** @param erasesEdits - Gives the digest of release 0.8.0, which erased hashes and times in the edits too */
-export function digestChange(fault: unknown, edits: readonly Edit[], erasesEdits = false): string {
+export function digestChange(fault: unknown, edits: readonly Edit[]): string {
   const rows = JSON.stringify(edits.map(({ path, had, has }) => [path, had, has]));
-  const text = `[${eraseVarying(JSON.stringify(fault))},${erasesEdits ? eraseVarying(rows) : rows}]`;
+  const text = `[${eraseVarying(JSON.stringify(fault))},${rows}]`;
   return computeDigest('sha256', text).slice(0, DIGEST_LENGTH);
 }

@@ -41,7 +41,7 @@ interface Evidence {
 
 interface FilledChecklist {
   readonly checklist: readonly ChecklistEntry[];
-  /** The fields of earlier releases that repeat parts of the checklist. */
+  /** What the project's summary says about the same changes, stacks and services. */
   readonly summary: Pick<ProjectSummary, 'uncheckedChanges' | 'unaffectedStacks' | 'services'>;
 }
 
@@ -209,7 +209,6 @@ function summarizeEntries(
       ...(environment && { environment }),
       affected: entry.status !== 'unaffected',
       ...run,
-      ...(entry.status === 'unchecked' && { uncheckedReason: entry.reason }),
     };
   });
   return {

@@ -15,7 +15,7 @@ import { needsRecreation } from '../../../deploy/workspace/stored-parameters.ts'
 import type { Transaction } from '../../../deploy/workspace/transaction.ts';
 import { isRealTime } from '../../../runtime/backends/backends.ts';
 import type { World } from '../../../runtime/world/index.ts';
-import { type AwsState, getContainerSettings, resolveMoves } from '../../../runtime/world/index.ts';
+import { type AwsState, resolveMoves } from '../../../runtime/world/index.ts';
 import { readAwsState } from '../aws-versions.ts';
 import { warnOfChangedStacks } from './changed-stacks.ts';
 import { followSavedStacks } from './followed-stacks.ts';
@@ -87,11 +87,8 @@ export async function addNeededStacks(
           request,
         )
       : stacks;
-  const searchesRepository = requested.every((one) => maySearchRepository(context, one));
-  const built = (await project?.addBuilds(named, request.dockerfiles, searchesRepository)) ?? named;
-  const marked =
-    project && searchesRepository ? built.map((one) => ({ ...one, searchesRepository })) : built;
-  const targets = local ? local.bindLocalNeeds(context, marked, project?.local) : marked;
+  const built = (await project?.addBuilds(named, request.dockerfiles)) ?? named;
+  const targets = local ? local.bindLocalNeeds(context, built, project?.local) : built;
   let finishMove = beginMove(context, [...needed, ...moving]);
   const cancelMove = (): void => {
     resolveMoves(tx.worlds);
@@ -119,16 +116,6 @@ function readVersionToUpdate(
   const isRepeat = plan?.step === 'nothing' && stack.status === 'CREATE_COMPLETE';
   const state = isRepeat ? undefined : readAwsState(world, stack);
   return state?.version && state;
-}
-
-/** A stack that runs without the Dockerfiles of the repository keeps its images. */
-function maySearchRepository({ tx }: DeployContext, { place, stackName }: StackTarget): boolean {
-  return tx.worlds.filter(isRealTime).every((world) => {
-    const stack = findStack(world.engine, place, stackName);
-    return (
-      !stack || needsRecreation(stack) || getContainerSettings(world, stack).searchesRepository
-    );
-  });
 }
 
 function validateMove({ worlds }: Transaction, world: World, stack: Stack): void {

@@ -1,6 +1,7 @@
 // What a Dockerfile takes from its build context.
 
 import { posix } from 'node:path';
+import picomatch from 'picomatch';
 import { type DockerfileInstruction, WILDCARDS_MAX } from '../../images/index.ts';
 
 const COPY = /^(?:COPY|ADD)(?: --(?:chown|chmod|link)\S*)* (?!--)(.*)/;
@@ -139,10 +140,8 @@ export function findImagePath(
 /** Returns undefined for a pattern that is not understood. */
 function toExpression(pattern: string): RegExp | undefined {
   if (/[[\\]/.test(pattern) || pattern.split(/\*+/).length > WILDCARDS_MAX + 1) return undefined;
-  const wildcards: Record<string, string> = { '**/': '(.*/)?', '*': '[^/]*', '?': '[^/]' };
-  const source = pattern.replace(
-    /\*\*\/|\*+|\W/g,
-    (one) => wildcards[one] ?? (one.startsWith('*') ? '.*' : `\\${one}`),
-  );
-  return new RegExp(`^${source}(/|$)`);
+  // Docker has no groups, alternatives or negation.
+  const glob = pattern.replace(/[(){}!+@|"]/g, '\\$&');
+  const { source } = picomatch.makeRe(glob, { dot: true, fastpaths: false });
+  return new RegExp(source.replace(/\$$/, '(/|$$)'));
 }

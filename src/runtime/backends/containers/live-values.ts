@@ -12,11 +12,12 @@ import {
   type EnvironmentKey,
   escapeRegExp,
   parseEnvironmentKey,
+  toWords,
 } from '../../../base/common/index.ts';
 import { listInventedValues, revealTokens } from '../../../input/language/index.ts';
 import { listMailHosts } from '../../backing/index.ts';
 import type { ConfiguredTask, ContainerTask, LocalContainer } from '../../containers/index.ts';
-import { listLiveHosts, listVendorKeys, toWords } from '../../variables/index.ts';
+import { listLiveHosts, listVendorKeys } from '../../variables/index.ts';
 import { getContainerSettings, listAllStacks, type World } from '../../world/index.ts';
 import type { SensitiveValues } from '../sensitive-values.ts';
 import { isEndpoint } from './environment-files.ts';

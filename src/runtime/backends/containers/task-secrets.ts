@@ -46,23 +46,6 @@ export function digestStackSecrets(world: World, { owner, containers }: Workload
     : '';
 }
 
-/** A task of release 0.9.0 has no digest. It is known to lack a value only if it has a placeholder for it. */
-export function deriveSecretsDigest(
-  world: World,
-  known: SensitiveValues,
-  { spec, dependencies }: ContainerTask,
-): string | undefined {
-  const lacksValue = listGivenSecrets(world, known, spec).some(({ container, variable }) =>
-    dependencies?.unavailable.some(
-      (one) =>
-        one.container === container &&
-        one.placeholder?.kind === 'secret' &&
-        (one.placeholder.variable ?? '') === variable,
-    ),
-  );
-  return lacksValue ? '' : undefined;
-}
-
 function listGivenSecrets(
   world: World,
   { secrets }: SensitiveValues,

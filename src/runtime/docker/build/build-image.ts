@@ -109,15 +109,13 @@ export async function buildImage(
   return { image: built.id, isCached: false };
 }
 
-/** Earlier releases named an asset by its inputs alone, and `cdk deploy` leaves it under the template's name. */
+/** `cdk deploy` leaves an asset under the template's name. */
 async function findAsset(
   daemon: DockerDaemon,
   reference: string,
   tag: BuildTag,
 ): Promise<string | undefined> {
-  for (const image of [`${BUILD_REPOSITORY}:${tag.inputs}`, reference])
-    if ((await findLocalImage(daemon, image)) !== undefined) return image;
-  return reuseBuild(daemon, tag);
+  return (await findLocalImage(daemon, reference)) ? reference : reuseBuild(daemon, tag);
 }
 
 /** Only a syntax error is certain to occur with those inputs too. */

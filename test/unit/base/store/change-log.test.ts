@@ -114,7 +114,7 @@ test('only a world with a log has format 12, and a plain commit replaces both', 
   assert.equal(getFormat(), 12);
   const log = readFileSync(path);
   store.commit('simulation', { kept: 6 }, {});
-  assert.deepEqual([getFormat(), existsSync(path)], [11, false]);
+  assert.deepEqual([getFormat(), existsSync(path)], [12, false]);
   writeFileSync(path, log); // As if the command was killed before it removed the log.
   assert.deepEqual(read(), { kept: 6 });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { test } from 'node:test';
-import { CURRENT_FORMAT, STANDALONE_FORMAT } from '../../../../src/base/store/migrations/index.ts';
+import { CURRENT_FORMAT } from '../../../../src/base/store/migrations/index.ts';
 import { deleteStacks, listStacks } from '../../../../src/index.ts';
 import { restoreFixture } from '../../../compatibility/state-fixtures.ts';
 import { createTempDir } from '../../../support/command.ts';
@@ -22,7 +22,7 @@ test('reading an old format changes nothing, and the first write creates one bac
   assert.deepEqual(readTree(stateDir), original);
 
   for (let run = 0; run < 2; run += 1) await deleteStacks({ stateDir, stackNames: ['app'] });
-  assert.equal(JSON.parse(readTree(stateDir)['world.json'] ?? '').formatVersion, STANDALONE_FORMAT);
+  assert.equal(JSON.parse(readTree(stateDir)['world.json'] ?? '').formatVersion, CURRENT_FORMAT);
   const backups = readdirSync(join(stateDir, 'backups'));
   assert.match(backups.join(), /^format-10-\d{8}T\d+Z$/);
   assert.deepEqual(readTree(join(stateDir, 'backups', ...backups)), original);
