@@ -82,7 +82,7 @@ test('a smoke test', async (t) => {
     );
     assert.match(stderr, /^test \| sent \*{4}$/m);
     assert.equal(code, 7, stdout);
-    assert.match(stdout, /app \| SyntaxError.*TEST FAILED \(verdict STABLE\)/s);
+    assert.match(stdout, /app \| SyntaxError.*TEST FAILED/s);
     assert.match(read('r.xml'), /<failure .*exit code 22/);
     assert.ok(![stdout, stderr, read('r.xml')].join().includes(SECRET));
   });

@@ -1,4 +1,5 @@
 /** Finds what a pasted text states outside the events, stop reasons and status reasons of AWS. */
+
 import { findErrorLines, findFinalError, maskOutput } from '../../base/common/index.ts';
 import {
   type CauseMessage,
@@ -6,6 +7,8 @@ import {
   DEPLOYMENT_ERRORS,
   findLastSentence,
   findOutputCause,
+  findRepeatedRequest,
+  listListenAddresses,
   omitSurvivedLines,
   PLACEMENT_REFUSALS,
   parseEventKind,
@@ -112,15 +115,23 @@ export function findToolError(lines: readonly RestoredLine[]): StatedCause | und
 }
 
 export function findPrintedCause(output: readonly string[]): StatedCause | undefined {
-  const found = findOutputCause(output.slice(countSurvivedLines(output)));
+  const recent = omitEarlierStarts(output);
+  const found = findOutputCause(recent.slice(countSurvivedLines(recent)));
   if (found === undefined) return undefined;
   const { code = 'CONTAINER-EXITED', title, hint, line, pattern } = found;
   return { code, title, hint, quote: toQuote(line, pattern) };
 }
 
+/** A server that has started and then lacks a route got past the errors before its start. */
+function omitEarlierStarts(output: readonly string[]): readonly string[] {
+  const start = output.findLastIndex((line) => listListenAddresses([line]).length > 0);
+  const recent = output.slice(Math.max(start, 0));
+  return findRepeatedRequest(recent)?.status === '404' ? recent : output;
+}
+
 /** Whether a runtime reports that it ends its program. */
 export function showsCrash(output: readonly string[]): boolean {
-  return output.some((line) => CRASH.test(line));
+  return omitEarlierStarts(output).some((line) => CRASH.test(line));
 }
 
 /** Quotes the error that ends the output of a container, whether or not the catalog knows it. */

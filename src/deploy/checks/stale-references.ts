@@ -1,60 +1,131 @@
 // Finds what a skipped stack still names after another stack of the command has deleted it.
 
-import { escapeRegExp, isContainerServiceType } from '../../base/common/index.ts';
+import {
+  asText,
+  escapeRegExp,
+  isContainerServiceType,
+  parseObject,
+} from '../../base/common/index.ts';
 import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
+import type { StackResource } from '../../cloudformation/engine/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { toStackFinding } from '../outcomes/findings.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
+import { getLiveStack } from '../outcomes/stack-outcome.ts';
+import type { FormerResource } from '../planning/cdk-skip.ts';
+import { isOutputOf, listReferencedStacks } from '../planning/stack-order.ts';
+import type { StackTarget } from '../targets/targets.ts';
 
 interface DeletedResource {
   readonly stackName: string;
   readonly logicalId: string;
-  /** Matches the part of its physical ID that its ARN, its URL and its address have too. */
+  readonly label: string;
+  /** Matches its name, its addresses, and a reference to a secret that had one of them. */
   readonly name: RegExp;
 }
 
+const STEPS =
+  '"cdk deploy" skips this stack, because its template is unchanged. Deploy in steps: first add the new resource beside the old one and switch this stack to it, and then remove the old one.';
+const ADDRESS = /(?<=")[\w.-]+\.amazonaws\.com(?=")/g;
+
 export function addStaleReferences(done: readonly StackOutcome[]): readonly StackOutcome[] {
-  if (!done.some(({ plan }) => plan?.isSkipped)) return done;
+  // CloudFormation itself sees no change in a reference to a secret.
+  const isStale = ({ plan, unchanged }: StackOutcome): boolean =>
+    unchanged !== undefined &&
+    (plan?.isSkipped ?? plan?.target.template.text.includes('{{resolve:secretsmanager:')) === true;
+  if (!done.some(({ plan }) => plan?.former) || !done.some(isStale)) return done;
   const deleted = done.flatMap(listDeleted);
   return done.map((outcome) => {
     const { plan, unchanged, world, findings } = outcome;
-    if (!plan?.isSkipped || unchanged === undefined) return outcome;
+    if (plan === undefined || unchanged === undefined || !isStale(outcome)) return outcome;
     const stacks = listStackTree(world.engine, unchanged);
-    const step = `"cdk deploy" skips stack ${unchanged.stackName}, because its template is unchanged. Deploy in steps: first add the new resource beside the old one and switch this stack to it, and then remove the old one. Or run "cdk deploy --force ${plan.target.artifact?.id ?? unchanged.stackName}" right after the other stack.`;
-    const broken = findings.filter(({ stopsTasks }) => stopsTasks);
-    const explained = findings.map((one) => (broken.includes(one) ? { ...one, hint: step } : one));
-    const stale = broken[0] ? [] : deleted.flatMap((one) => describeUse(stacks, one, step) ?? []);
-    return { ...outcome, findings: [...explained, ...stale] };
+    const broken = findings.filter(({ stopsTasks }) => stopsTasks && plan.isSkipped);
+    const explained = findings.map((one) => (broken.includes(one) ? { ...one, hint: STEPS } : one));
+    const isReported = findings.some(({ stopsTasks }) => stopsTasks);
+    const stale = isReported ? [] : deleted.flatMap((one) => describeUse(stacks, one) ?? []);
+    const lost = describeLostOutputs(plan.target, unchanged, done);
+    return { ...outcome, findings: [...explained, ...stale, ...lost] };
   });
 }
 
-function listDeleted({ ended, world }: StackOutcome): readonly DeletedResource[] {
+function listDeleted({ ended, world, plan }: StackOutcome): readonly DeletedResource[] {
+  const { former = [] } = plan ?? {};
   if (ended === undefined) return [];
   const live = Object.values(world.engine.stacks)
     .filter(({ deletedAtMs }) => deletedAtMs === null)
-    .flatMap(({ resources }) => Object.values(resources))
-    .map(({ physicalId }) => physicalId);
-  return [ended.result, ...ended.nested].flatMap(({ stackName, events }) =>
-    events
-      .filter(
-        ({ status, physicalId }) => status === 'DELETE_COMPLETE' && !live.includes(physicalId),
-      )
-      .flatMap(({ logicalId, physicalId }) => {
-        const own = escapeRegExp(
-          physicalId.startsWith('https:') ? physicalId.replace(/.*\//, '') : physicalId,
-        );
-        const name = new RegExp(`(?<![\\w-])${own}(?![\\w-])`, 'i');
-        return own === '' ? [] : { stackName, logicalId, name };
-      }),
+    .flatMap(({ resources }) => Object.values(resources));
+  const kept = live.flatMap(listAddresses);
+  const gone = [ended.result, ...ended.nested]
+    .flatMap(({ events }) => events)
+    .filter(({ status }) => status === 'DELETE_COMPLETE')
+    .map(({ physicalId }) => physicalId)
+    .filter((id) => id !== '' && !live.some(({ physicalId }) => physicalId === id));
+  return former.flatMap(
+    ({ stackName, logicalId, constructPath, physicalId, model, properties }) => {
+      if (physicalId === null || !gone.includes(physicalId)) return [];
+      const addresses = listAddresses({ model, properties }).filter((one) => !kept.includes(one));
+      const names = [physicalId.replace(/^https:.*\//, ''), ...addresses].map(escapeRegExp);
+      const own = `(?<![\\w-])(${names.join('|')})(?![\\w-])`;
+      const references = former.flatMap(
+        (one) => toSecretReference(one, new RegExp(own, 'i')) ?? [],
+      );
+      const label =
+        constructPath?.replace(/\/Resource$/, '') ?? `${logicalId} of stack ${stackName}`;
+      return { stackName, logicalId, label, name: new RegExp([own, ...references].join('|'), 'i') };
+    },
+  );
+}
+
+/** Lists the host names that AWS has generated for a resource. */
+function listAddresses({ model, properties }: Pick<StackResource, 'model' | 'properties'>) {
+  const given = JSON.stringify(properties);
+  return (JSON.stringify(model).match(ADDRESS) ?? []).filter((one) => !given.includes(one));
+}
+
+/** A stack keeps the value that a dynamic reference had, which its properties do not show. */
+function toSecretReference(
+  { type, physicalId, properties: { Name, SecretString } }: FormerResource,
+  name: RegExp,
+): string | undefined {
+  const text = asText(SecretString) ?? '';
+  if (type !== 'AWS::SecretsManager::Secret' || !name.test(text)) return undefined;
+  const ids = [physicalId, Name].flatMap((one) => asText(one) ?? []).map(escapeRegExp);
+  const keys = Object.entries(parseObject(text) ?? {}).flatMap(([key, value]) =>
+    name.test(String(value)) ? escapeRegExp(key) : [],
+  );
+  const key = `:SecretString:(${keys.join('|')})[:}]`;
+  return `\\{\\{resolve:secretsmanager:(${ids.join('|')})((:SecretString)?:*\\}|${key})`;
+}
+
+/** The stack keeps working, but its next update cannot resolve the reference. */
+function describeLostOutputs(
+  { template, place }: StackTarget,
+  reader: Stack,
+  done: readonly StackOutcome[],
+): readonly Finding[] {
+  const lost = listReferencedStacks(template.body).flatMap((read) => {
+    const producer = done.find(({ plan }) => plan && isOutputOf(read, place, plan.target));
+    const { OutputName: name } = read;
+    const stack = producer?.ended && getLiveStack(producer);
+    const isLost = stack && typeof name === 'string' && !Object.hasOwn(stack.model.outputs, name);
+    return isLost ? `output ${name} of stack ${stack.stackName}` : [];
+  });
+  return [...new Set(lost)].map((output) =>
+    toStackFinding(reader, {
+      code: 'STACK-FAILED',
+      severity: 'warning',
+      logicalId: null,
+      where: null,
+      key: output,
+      title: `The stack still reads ${output}, which the update removes`,
+      evidence: [],
+      hint: '"cdk deploy" skips this stack now, but its next update fails. Keep the output until no stack reads it.',
+    }),
   );
 }
 
 /** Prefers the use by a task, which is the one that breaks the service. */
-function describeUse(
-  stacks: readonly Stack[],
-  deleted: DeletedResource,
-  hint: string,
-): Finding | undefined {
+function describeUse(stacks: readonly Stack[], deleted: DeletedResource): Finding | undefined {
   const all = stacks.flatMap((stack) =>
     Object.values(stack.resources).map((resource) => ({ ...resource, stack })),
   );
@@ -72,9 +143,9 @@ function describeUse(
     severity: 'warning',
     ...toFindingTarget(stack.model.resources[logicalId]?.source, ['Resources', logicalId]),
     key: `${deleted.stackName}/${deleted.logicalId}`,
-    title: `${logicalId} still names ${deleted.logicalId} of stack ${deleted.stackName}, which the update deletes`,
+    title: `${logicalId} still names ${deleted.label}, which the update deletes`,
     evidence: [],
-    hint,
+    hint: STEPS,
     ...(services[0] && { stopsTasks: 'running' }),
     ...(services[0] && isIdle && { hasNoTasks: true }),
   });

@@ -2,7 +2,8 @@
 // Source: `canSkipDeploy` and `ParameterValues.hasChanges` in @aws-cdk/toolkit-lib 1.43.
 
 import { getMember, jsonEquals, parseObject, toObject } from '../../base/common/index.ts';
-import type { Stack } from '../../cloudformation/engine/index.ts';
+import type { Stack, StackResource } from '../../cloudformation/engine/index.ts';
+import { listStackTree } from '../../cloudformation/engine/index.ts';
 import type { StackModel } from '../../input/language/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
 import type { World } from '../../runtime/world/index.ts';
@@ -37,6 +38,27 @@ export function isSkippedByCdk(
   );
 }
 
+export interface FormerResource extends StackResource {
+  readonly stackName: string;
+  readonly constructPath: string | undefined;
+}
+
+/** Copies the resources that a skipped stack can still name after the update. */
+export function listFormerResources(
+  world: World,
+  existing: Stack,
+  { fromAssembly }: StackTarget,
+): readonly FormerResource[] | undefined {
+  if (!fromAssembly || !world.base) return undefined;
+  return listStackTree(world.engine, existing).flatMap(({ stackName, resources, model }) =>
+    Object.values(resources).map((one) => ({
+      ...one,
+      stackName,
+      constructPath: model.resources[one.logicalId]?.constructPath,
+    })),
+  );
+}
+
 export function describeSkippedStack(stackName: string): string {
-  return `"cdk deploy" skips stack ${stackName}, whose template is unchanged, so it keeps the old values of its references`;
+  return `"cdk deploy" skips stack ${stackName} because its template is unchanged, so it keeps the old values of its references`;
 }

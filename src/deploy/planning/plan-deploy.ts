@@ -34,7 +34,8 @@ import { openNestedTarget } from '../targets/nested-template.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { needsRecreation } from '../workspace/stored-parameters.ts';
 import { validateBlueGreenHooks } from './blue-green.ts';
-import { describeSkippedStack, isSkippedByCdk } from './cdk-skip.ts';
+import type { FormerResource } from './cdk-skip.ts';
+import { describeSkippedStack, isSkippedByCdk, listFormerResources } from './cdk-skip.ts';
 import { type CheckedStack, checkRequest, type PlanOptions } from './check-request.ts';
 import { type EarlierState, readEarlierState } from './earlier-state.ts';
 import { listLeftovers } from './leftovers.ts';
@@ -64,6 +65,8 @@ export interface StackPlan extends CheckedStack {
   readonly earlier?: EarlierState;
   /** Set if `cdk deploy` skips the stack, although its references have other values now. */
   readonly isSkipped?: true;
+  /** What the stack and its nested stacks had before an update that follows `cdk deploy`. */
+  readonly former?: readonly FormerResource[];
 }
 
 /** Maps a step to its ChangeSetType (CloudFormation rule C1). */
@@ -141,7 +144,8 @@ export function planDeploy(
     const nothing = { step: 'nothing', changeSet: [], changes: 0, isSkipped: true } as const;
     return { ...checked, ...nothing, existing, assumptions, earlier };
   }
-  return { ...checked, ...found, existing, step, changes, earlier };
+  const former = listFormerResources(world, existing, target);
+  return { ...checked, ...found, existing, step, changes, earlier, ...(former && { former }) };
 }
 
 /** A nested template can change while its URL stays the same (CloudFormation rule C16). */

@@ -172,7 +172,7 @@ function sharesExport(importing: Stack | undefined, exporting: Stack | undefined
 }
 
 /** Lists the arguments of a template's `Fn::GetStackOutput` calls. */
-function listReferencedStacks(value: JsonValue): readonly JsonObject[] {
+export function listReferencedStacks(value: JsonValue): readonly JsonObject[] {
   if (Array.isArray(value)) return value.flatMap(listReferencedStacks);
   if (!isObject(value)) return [];
   const { 'Fn::GetStackOutput': output } = value;
@@ -183,7 +183,7 @@ function listReferencedStacks(value: JsonValue): readonly JsonObject[] {
 }
 
 /** A Region that is computed, and the account of a role, can be any. */
-function isOutputOf(
+export function isOutputOf(
   { StackName: name, Region: region, RoleArn: role }: JsonObject,
   reader: Environment,
   { stackName, place }: StackPlan['target'],

@@ -82,7 +82,8 @@ export function createConsequenceTest(
     // A failed update has no cleanup, and the old tasks that it leaves would block one.
     const isCleanup =
       code === 'DELETE-FAILED' && finding.evidence.some(({ source }) => source === 'stack-event');
-    if (isCleanup && nodes.some(hasFailed)) return true;
+    if (isCleanup && (nodes.some(hasFailed) || world.continuation?.waivedKinds?.length))
+      return true;
     const subject = nodes.find(
       (node) => node.stack.stackName === stackName && node.logicalId === logicalId,
     );

@@ -4,6 +4,7 @@ import { devNull } from 'node:os';
 import { sep } from 'node:path';
 import { toObject, UserError } from '../../base/common/index.ts';
 import { join, noteSecrets, readFileSync, relative } from '../../base/host/index.ts';
+import { addProjectImages } from '../../deploy/project/group-images.ts';
 import {
   discoverFiles,
   type LoadedProject,
@@ -38,6 +39,8 @@ export interface CheckableStack {
    * @param base - The commit from which the stack is updated
    */
   check(deployed: StackTarget['parameters'], base?: string): Promise<ResultDocument>;
+  /** Returns the target with the Dockerfiles of its images. */
+  findImages(): Promise<StackTarget>;
   /** Lists the commits before the last changes of the template, the latest first. */
   listBases(): readonly string[];
 }
@@ -84,6 +87,11 @@ export async function openProjectStacks(
         (target): CheckableStack => ({
           target,
           environment,
+          async findImages() {
+            const all = (await addProjectImages(groups, loaded, request)).groups;
+            const isOwn = (one: StackTarget) => one.stackName === target.stackName;
+            return all.flatMap((group) => group.stacks).find(isOwn) ?? target;
+          },
           listBases: () => (app || isolated ? [] : listBases(project.directory, target)),
           async check(deployed, base) {
             const roots = project.stacks.filter(({ name }) => !app && name === target.stackName);

@@ -12,9 +12,11 @@ import {
 import { omitUndefined } from '../../base/common/index.ts';
 import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
 import {
+  adviseOnAccessError,
   findLoggedCheck,
   findRepeatedRequest,
   listListenAddresses,
+  parseAccessError,
   selectFinalLines,
 } from '../../base/messages/index.ts';
 import type { DocumentParts } from '../../deploy/documents/result-document.ts';
@@ -65,7 +67,10 @@ export function addStatedCause(
   const known =
     message ??
     (readsCrash ? (findPrintedCause(recent) ?? describeCrash(final, symptom)) : undefined);
-  const found = known ?? (symptom && isOpen ? explainHealthChecks(symptom, output) : undefined);
+  const lines = [...output, ...listObserved(observations, 'context')];
+  const found =
+    known ??
+    (symptom && isOpen ? (explainHealthChecks(symptom, output) ?? findDenial(lines)) : undefined);
   const late =
     !found && symptom && isOpen && explainLateAnswer(symptom, listObserved(observations, 'record'));
   if (late) return { ...parts, findings: findings.map((one) => (one === symptom ? late : one)) };
@@ -112,6 +117,16 @@ function describeCrash(
   };
 }
 
+/** A denied call is the cause whether the application or the deployment made it. */
+function findDenial(lines: readonly string[]): StatedCause | undefined {
+  for (const quote of lines.toReversed()) {
+    const error = parseAccessError(quote);
+    if (error?.kind === 'denial')
+      return { code: 'SERVICE-NOT-STABLE', ...adviseOnAccessError(error), quote };
+  }
+  return undefined;
+}
+
 function addFailedCall(
   parts: DocumentParts,
   observations: readonly Observation[],
@@ -149,7 +164,10 @@ function explainHealthChecks(symptom: Finding, output: readonly string[]): State
   if (answer === 'timed out' || ![code, 'SERVICE-NOT-STABLE'].includes(symptom.code))
     return undefined;
   const request =
-    findLoggedCheck(output) ?? (symptom.code === code ? findRepeatedRequest(output) : undefined);
+    findLoggedCheck(output) ??
+    [findRepeatedRequest(output)].find(
+      (one) => symptom.code === code || /health/i.test(one?.path ?? ''),
+    );
   if (request !== undefined) {
     const title = `The health checks fail: ${request.path} returns ${request.status}`;
     const hint =

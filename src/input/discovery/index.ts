@@ -111,7 +111,8 @@ export { writeProjectConfig } from './write-config.ts';
 /** Loads the comparison of tasks with their source, which needs a base. */
 export async function loadAgreements() {
   const { editsSource, findDisagreements, listLostTerms } = await import('./agreements/compare.ts');
-  return { editsSource, findDisagreements, listLostTerms };
+  const { findHealthRoute } = await import('./agreements/health-routes.ts');
+  return { editsSource, findDisagreements, findHealthRoute, listLostTerms };
 }
 
 /** Loads the comparison of two versions of a Docker build. */

@@ -45,7 +45,11 @@ export function describeCoverage(
       names.set(why, [...(names.get(why) ?? []), name]);
     }
     return [...names].map(([why, listed]) => {
-      const isAll = status === 'unchecked' && listed.length > 1 && listed.length === named.length;
+      const isAll =
+        status === 'unchecked' &&
+        listed.length > 1 &&
+        listed.length === named.length &&
+        areas.some(({ area }) => area === 'requests');
       return `${isAll ? 'the whole deployment' : listed.join(', ')}${why}`;
     });
   };

@@ -5,6 +5,7 @@ import {
   getCombinedVerdict,
   hasFailedTest,
   isCause,
+  isFailingWarning,
   isUpdateCost,
   type ResultDocument,
   type RuntimeSummary,
@@ -181,6 +182,7 @@ export function listCaveats(
     ...summarizeWarnings(
       owners.map(({ stackName }) => stackName),
       result,
+      (one) => isFailingWarning(one, result),
     ),
     ...(stacks.length === result.stacks.length
       ? [...countStarts(result), ...countUncheckedEntries(result)]
@@ -233,13 +235,14 @@ export function describeDecision(result: ResultDocument): string | undefined {
   return `The check passes${length > 0 ? `, but review ${pluralize(length, 'new warning')}` : ''}`;
 }
 
-/** Counts the warnings of some stacks and names data loss and downtime: `2 warnings (DOWNTIME)`. */
+/** Counts the warnings of some stacks and names those that block, or else data loss and downtime: `2 warnings (DOWNTIME)`. */
 export function summarizeWarnings(
   stackNames: readonly string[],
   document: Pick<
     ResultDocument,
     'diagnosis' | 'suppressed' | 'failedOnWarnings' | 'failOn' | 'strict'
   >,
+  isFailing: (warning: FindingResult) => boolean = () => false,
 ): string[] {
   const isOwn = ({ stackName }: Pick<FindingResult, 'stackName'>) => stackNames.includes(stackName);
   const warnings = document.diagnosis
@@ -247,10 +250,13 @@ export function summarizeWarnings(
     .filter(({ severity }) => severity === 'warning');
   const suppressed = document.suppressed?.filter(isOwn) ?? [];
   const added = warnings.filter(({ introduced }) => introduced !== false).length;
+  const failing = warnings.filter(isFailing);
+  const isByOption = document.strict || document.failOn;
+  const named = failing[0] && !isByOption ? failing : warnings.filter(isUpdateCost);
   const remarks = [
     ...(added < warnings.length ? [`${added || 'none'} new`] : []),
-    ...new Set(warnings.filter(isUpdateCost).map(({ code }) => code)),
-    ...(document.failedOnWarnings && (document.strict || document.failOn)
+    ...new Set(named.map(({ code }) => code)),
+    ...(document.failedOnWarnings && isByOption
       ? [document.strict ? '--strict' : '--fail-on warning']
       : []),
   ];

@@ -4,11 +4,12 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { explainEvidence } from '../../../src/features/index.ts';
-import { createTempDir } from '../../support/command.ts';
+import { createTempDir, overcast } from '../../support/command.ts';
 import { createChooser } from '../../support/generated-project.ts';
 import { writeFiles } from './sample-project.ts';
 
 const SECRET = 'arn:aws:secretsmanager:eu-west-1:111122223333:secret:signing-AbCdEf';
+const OWN_IMAGE = '111122223333.dkr.ecr.eu-west-1.amazonaws.com/ink:9';
 const EXITED = 'Essential container in task exited';
 const deny = (
   role: string,
@@ -155,4 +156,51 @@ test('the role or the account of a denial selects its stack, and the role gets t
     ),
   );
   assert.doesNotMatch(bounded.hint, /Effect: Allow/);
+});
+
+test('a denied call alone stays the cause beside an outcome', async (t) => {
+  const denial = deny('Dev-App-TaskRole-Zx81kQ2wE3rT').split('\n')[1];
+  const { investigation, diagnosis } = await explain(t, `${OUTCOMES[0]}\n${denial}`);
+  assert.equal(investigation?.cause, 'found');
+  assert.match(diagnosis[0].title, /GetSecretValue/);
+});
+
+test('an error that the server has survived is no cause, unless it ends the log', async (t) => {
+  const error = `Traceback (most recent call last):\nConnectionError: Error 111 connecting to localhost:6379. Connection refused.`;
+  const start = 'Uvicorn running on http://0.0.0.0:8000';
+  const checks = [1, 2].map((id) => `10.0.${id}.9:4312 - "GET /health HTTP/1.1" 404 Not Found`);
+  const find = async (...lines: string[]) =>
+    (await explain(t, [...lines, OUTCOMES[0]].join('\n'))).diagnosis[0].title;
+  assert.match(await find(error, start, ...checks), /\/health returns 404/);
+  assert.match(await find(start, ...checks, error), /localhost/);
+});
+
+test('a 404 shows the path that the files of the image serve', async (t) => {
+  const stack = JSON.parse(writeStack({ Image: OWN_IMAGE, PortMappings: [{ ContainerPort: 80 }] }));
+  stack.Resources.Web.Properties.LoadBalancers = [
+    { ContainerName: 'ink', ContainerPort: 80, TargetGroupArn: { Ref: 'Targets' } },
+  ];
+  stack.Resources.Targets = {
+    Type: 'AWS::ElasticLoadBalancingV2::TargetGroup',
+    Properties: {
+      Port: 80,
+      Protocol: 'HTTP',
+      TargetType: 'ip',
+      VpcId: 'vpc-0aa1',
+      HealthCheckPath: '/health',
+    },
+  };
+  const run = (route: string) => {
+    const directory = writeFiles(createTempDir(t), {
+      'web.json': JSON.stringify(stack),
+      Dockerfile: 'FROM node:22\nCOPY server.js .\nEXPOSE 80\nCMD ["node", "server.js"]\n',
+      'server.js': `fetch('/status');\napp.get('${route}', ok);\n`,
+    });
+    const text = CAUSES[2][0]
+      .replace('401', '404')
+      .replace('group ink', 'group web-Targets-AB12CD34EF56');
+    return overcast(['explain', text], directory).stdout.replace(/\s+/g, ' ');
+  };
+  assert.match(run('/healthz'), /the route \/healthz \(server\.js:2\)/);
+  assert.doesNotMatch(run('/health'), /files have the route/);
 });

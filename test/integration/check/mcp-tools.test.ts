@@ -100,7 +100,7 @@ describe('the first line of the MCP tool check agrees with the exit code of the 
       /^FAILED .*does not pass\n/,
     ],
     ['a faulty new stack', sound, { 'jobs.yml': OVERSIZED }, /^FAILED .*does not pass\n/],
-    ['data loss', sound, { 'web.yml': REKEYED }, /^WARNINGS .*DATA-LOSS.*does not pass\n/],
+    ['data loss', sound, { 'web.yml': REKEYED }, /^BLOCKED .*DATA-LOSS.*does not pass\n/],
     [
       'another environment',
       staged,
@@ -131,7 +131,7 @@ describe('the MCP tools', () => {
     const script = 'aws cloudformation deploy --stack-name jobs --template-file jobs.yml';
     const call = await connect(t, createRepository(t, { 'web.yml': WEB, 'deploy.sh': script }, {}));
     const { text } = await call({ failOn: 'warning', onlyNew: true, allEnvironments: false });
-    assert.match(text, /^WARNINGS .*1 warning.*does not pass\n/);
+    assert.match(text, /^BLOCKED .*1 warning.*does not pass\n/);
     assert.match(text, /check --fail-on warning --only-new --runtime docker/);
   });
 

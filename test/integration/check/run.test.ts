@@ -188,9 +188,9 @@ test('a path that does not exist is an invalid option', async (t) => {
   await assert.rejects(check({ directory }), { code: 'InvalidOption' });
 });
 
-test('summarizes the stable stacks of a project in one line, after those that need attention', async (t) => {
+test('counts the stable stacks of a project in the last line, after those that need attention', async (t) => {
   const files = { 'a-broken.json': FAILING, 'base.json': BASE, 'web.json': IMPORTER };
   const { result } = await check({ directory: createProject(t, files) });
   const text = renderCheck(result, { color: 0, verbose: false });
-  assert.match(text, /^FAILED {2}a-broken .*\nSTABLE {2}base, web\nFAILED {2}3 stacks/m);
+  assert.match(text, /^FAILED {2}a-broken .*\nFAILED {2}3 stacks: 1 failed, 2 stable/m);
 });

@@ -26,7 +26,7 @@ for (const command of [['check'], [...DEPLOY, '--ephemeral', '--config', 'overca
       run([...command, ...options], writeFiles(directory, { 'overcast-cfn.yml': settings }));
     assert.equal(runWith('{}').end, '0 NOT CHECKED (verdict STABLE)');
     const { end, text } = runWith('waivers: { api: Another stack }', '--strict');
-    assert.equal(end, '5 NOT CHECKED (verdict STABLE)');
+    assert.equal(end, '5 NOT CHECKED');
     assert.match(text, /task definition of Service is outside the project.*taskDefinitions/);
     const waiver = /waivers: \{.*?\}/.exec(text)?.[0] ?? '';
     const waived = runWith(waiver.replace('<reason>', 'Another team owns it'), '--strict');
@@ -55,7 +55,7 @@ test('a waiver excuses no finding of its stack', (t) => {
       run([...GATE, '--strict'], createRepository(t, files, { 'web.json': writeService(...edits) }))
         .end,
   );
-  assert.deepEqual(ends, ['0 STABLE', '6 SERVICE AT RISK (verdict STABLE)', '1 FAILED']);
+  assert.deepEqual(ends, ['0 STABLE', '6 SERVICE AT RISK', '1 FAILED']);
 });
 
 test('an old obstacle fails --strict only if the change affects its stack', (t) => {
@@ -84,8 +84,8 @@ test('an old obstacle fails --strict only if the change affects its stack', (t) 
 test('every report names an unchecked stack', (t) => {
   const directory = writeFiles(createTempDir(t), { 'web.json': writeService(OUTSIDE) });
   const reports = {
-    markdown: /^# \S+ NOT CHECKED \(verdict STABLE\)/,
-    html: /<h1>.*NOT CHECKED \(verdict STABLE\)/,
+    markdown: /^# \S+ NOT CHECKED/,
+    html: /<h1>.*NOT CHECKED/,
     junit: /<failure type="unchecked"/,
     sarif: /"level": ?"error"/,
   };
@@ -100,7 +100,7 @@ test('every report names an unchecked stack', (t) => {
   }
   for (const option of ['--output=brief', '--quiet', '--verbose', '--report=github']) {
     const { text } = run(['check', '--strict', option], directory);
-    assert.match(text, /NOT CHECKED \(verdict STABLE\)/, option);
+    assert.match(text, /NOT CHECKED/, option);
     assert.match(text, /outside the project/, option);
   }
 });
@@ -132,7 +132,7 @@ test('a repeated deployment keeps the fault and the status, until the fault is c
     run([...DEPLOY, '--strict'], writeFiles(directory, { 'web.json': template }));
   const [sound, broken] = [writeService(), writeService(NO_POLICY)];
   const runs = [sound, broken, broken, sound, sound].map(deploy);
-  const atRisk = '6 SERVICE AT RISK (verdict STABLE)';
+  const atRisk = '6 SERVICE AT RISK';
   assert.deepEqual(
     runs.map(({ end }) => end),
     ['0 STABLE', atRisk, atRisk, '0 STABLE', '0 STABLE'],

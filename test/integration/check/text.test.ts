@@ -78,7 +78,7 @@ describe('the text of check', () => {
     const lines = text.trimEnd().split('\n');
     assert.ok(lines.length <= 40 && lines.every((line) => line.length <= 80), text);
     assert.match(text, /^error\[TASK-CANNOT-REACH\]: .*\n {2}--> \w+\.yml:.*\n +\d+ \| /);
-    assert.match(text, /help: .*^Not checked .*^WOULD HANG {2}w30 .*^STABLE .* and 44 more$/ms);
+    assert.match(text, /help: .*^Not checked .*^WOULD HANG {2}w30 .*^WOULD HANG .* 49 stable/ms);
     assert.match(lines.at(-1) ?? '', /^WOULD HANG {2}50 stacks: 1 would hang, 49 stable/);
     assert.doesNotMatch(text, /w30-Service-|ecs-svc| at \d\d:\d\d/);
   });
@@ -216,7 +216,7 @@ describe('a stable headline', () => {
   })) {
     test(`says that somebody must ${step}`, (t) => {
       const { stdout } = overcast(['check'], write(t, { 'web.yml': web }));
-      assert.match(stdout, new RegExp(`\\nSTABLE .*needs a manual step \\(${step}\\).*\\n$`));
+      assert.match(stdout, new RegExp(`\\nMANUAL STEP .*needs a manual step \\(${step}\\).*\\n$`));
     });
   }
 
@@ -225,7 +225,10 @@ describe('a stable headline', () => {
     const deploy = (file: string): string =>
       overcast(['deploy', file, '--ephemeral', '--invent', '--runtime=simulation'], directory)
         .stdout;
-    assert.match(deploy('site.yml'), /^STABLE .*needs a manual step \(validate a certificate\)/m);
+    assert.match(
+      deploy('site.yml'),
+      /^MANUAL STEP .*needs a manual step \(validate a certificate\)/m,
+    );
     assert.match(deploy('web.yml'), /^STABLE (?!.*manual)/m);
   });
 });

@@ -155,7 +155,11 @@ describe('a parameter that the base creates after it has read it', () => {
       const isWhole = ['a dynamic reference', 'an SSM parameter type'].includes(base.read);
       for (const change of [{ cpu: '512' }, ...(isWhole ? [NEW_VALUE] : [])]) {
         const { code, codes } = check(t, base, change);
-        assert.deepEqual([code, codes.includes('RESOURCE-FAILED')], [1, true]);
+        assert.deepEqual(
+          [code, codes.includes('RESOURCE-FAILED')],
+          [1, true],
+          JSON.stringify(change),
+        );
       }
     });
   }

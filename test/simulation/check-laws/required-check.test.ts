@@ -67,10 +67,10 @@ const pick = <Item>(items: Item[], seed: number, count: number) =>
     .flat();
 
 function readBlock(argv: string[], directory: string): string {
-  const { code, stdout } = overcast(argv, directory);
+  const { code, stdout } = overcast([...argv, '--verbose'], directory);
   assert.notEqual(code, 0, stdout);
   assert.doesNotMatch(stdout, /--ignore|waivers|Metadata of/);
-  const [block] = /^(accept:\n)? {2}- finding.*\n( {2}.*\n)+/m.exec(stdout) ?? assert.fail(stdout);
+  const [block] = /^(accept:\n)?( {2}- \{ finding.*\n)+/m.exec(stdout) ?? assert.fail(stdout);
   return block.replaceAll(/<.*>/g, 'Agreed in review');
 }
 

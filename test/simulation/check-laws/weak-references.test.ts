@@ -26,6 +26,12 @@ const PARTS = [
   ],
   ['SQS::Queue', 'QueueName', { Ref: 'Part' }, toVariable],
   ['SQS::Queue', 'QueueName', { 'Fn::GetAtt': ['Part', 'Arn'] }, toVariable],
+  [
+    'ElastiCache::ServerlessCache',
+    'ServerlessCacheName',
+    { 'Fn::GetAtt': ['Part', 'Endpoint.Address'] },
+    toVariable,
+  ],
   ['SNS::Topic', 'TopicName', { Ref: 'Part' }, toVariable],
   [
     'Logs::LogGroup',
@@ -62,6 +68,7 @@ function writeApp(
 ) {
   const Properties = {
     [property]: name,
+    ...(type.endsWith('Cache') && { Engine: 'valkey' }),
     ...(type.endsWith('Secret') && { GenerateSecretString: {} }),
   };
   const shared = {
@@ -137,6 +144,42 @@ for (const part of PARTS)
     assert.equal(check(t, part, 'weak', {}, { image: 'web:2' }).code, 0);
     assert.equal(check(t, part, 'weak', { count: 0 }).code, 0);
   });
+
+function checkEdit(t: TestContext, both: (text: string) => string, edit: (text: string) => string) {
+  const write = (name: string, change = (text: string) => text) => {
+    const files = Object.entries(writeApp(PARTS[1], 'weak', { name }));
+    const edited = files.map(([path, text]) => [path, change(both(text as string))]);
+    return writeFiles(createTempDir(t), Object.fromEntries(edited));
+  };
+  const options = ['--base-assembly', `${write('first-part')}/cdk.out`, '--only-new'];
+  return overcast(['check', 'cdk.out', ...options], write('first-part', edit));
+}
+
+test('a skipped stack keeps what it read from a secret, unless it read another key', (t) => {
+  const SecretString = { 'Fn::Sub': `{"url":"\${Part}","mode":"fast"}` };
+  const Link = { Type: 'AWS::SecretsManager::Secret', Properties: { Name: 'link', SecretString } };
+  const read = (key: string) => (text: string) =>
+    text
+      .replace('"Resources":{"Part"', () => `"Resources":{"Link":${JSON.stringify(Link)},"Part"`)
+      .replace(
+        '"Environment":[',
+        `$&{"Name":"LINK","Value":"{{resolve:secretsmanager:link:SecretString:${key}}}"},`,
+      )
+      .replace('"Value":{"Ref":"Part"}', '"Value":"constant"');
+  const rename = (text: string) => text.replace('first-part', 'second-part');
+  const { code, stdout } = checkEdit(t, read('url'), rename);
+  assert.equal(code, 6, stdout);
+  assert.match(stdout.trim().split('\n').at(-1) ?? '', /\(TASK-LACKS\)/);
+  assert.doesNotMatch(stdout, /the whole deployment/);
+  assert.equal(checkEdit(t, read('mode'), rename).code, 0);
+});
+
+test('an output that a skipped stack still reads is a warning once it is removed', (t) => {
+  const remove = (text: string) => text.replace('"Outputs":{"Part"', '"Outputs":{"Other"');
+  const { code, stdout } = checkEdit(t, (text) => text, remove);
+  assert.equal(code, 0, stdout);
+  assert.match(stdout.replace(/\s+/g, ' '), /still reads output Part of stack shared/);
+});
 
 test('a saved stack follows the new value', (t) => {
   const directory = createTempDir(t);

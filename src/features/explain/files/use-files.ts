@@ -36,6 +36,7 @@ import {
   type StackSelection,
   selectStack,
 } from './select-stack.ts';
+import { addServedPath } from './served-path.ts';
 import { findPrintedError, isTaskFault } from './symptoms.ts';
 
 export interface OpenedFiles {
@@ -230,10 +231,13 @@ export async function checkFiles(
       ...added.map((one) => (redact ? { ...one, fault: redactSource(one.fault, redact) } : one)),
     );
   }
-  const merged = mergeFindings(findings, ranked).map((one) =>
-    selection.kind === 'selected'
-      ? adviseOnDeniedCall(adviseOnOmitted(one, selection.stack.target), selection.stack.target)
-      : one,
+  const own = selection.kind === 'selected' ? selection.stack : undefined;
+  const merged = await Promise.all(
+    mergeFindings(findings, ranked).map((one) =>
+      own
+        ? addServedPath(adviseOnDeniedCall(adviseOnOmitted(one, own.target), own.target), own)
+        : one,
+    ),
   );
   const knowsRoutes = replays.some((one) => one.knowsRoutes);
   return {

@@ -16,7 +16,7 @@ const LITERAL = /(?<=[\s'"`])\/[\w./-]*|(?<=['"])\w[\w./-]*/g;
 const MANIFEST =
   /(package\.json|pom\.xml|\.gradle(\.kts)?|\.csproj|Gemfile|go\.mod|\.toml|requirements\.txt)$/;
 
-function listSegments(path: string): readonly string[] {
+export function listSegments(path: string): readonly string[] {
   return path.split('/').filter(Boolean);
 }
 
@@ -30,7 +30,7 @@ export function toPathPattern(path: string): string {
 }
 
 /** Finds the last part of a route, which can have its prefixes in other lines. */
-function findRoutes(
+export function findRoutes(
   segments: readonly string[],
   all: readonly SourceLine[],
 ): readonly SourceLine[] {

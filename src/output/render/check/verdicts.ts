@@ -67,21 +67,28 @@ export function renderStackLines(result: ResultDocument, options: CheckOptions):
     );
     return alike[0] === row ? renderLine(row.label, `${names}  ${row.why}`, options) : [];
   });
-  const stable = result.stacks.filter((stack) => isStable(stack) && stack.parent === null);
-  // The last line counts the stable stacks of a check that fails.
-  if (options.quiet || stable[0] === undefined || failsCheck(result)) return lines;
+  // The last line counts the other stable stacks of a check that fails.
+  const stable = result.stacks
+    .filter((stack) => isStable(stack) && stack.parent === null)
+    .filter((stack) => !failsCheck(result) || isUpdateUnchecked(stack, result));
+  if (options.quiet || stable[0] === undefined) return lines;
   return [
     ...lines,
     ...renderLine(colorStackVerdict(stable[0], paint), listStable(stable, result), options),
   ];
 }
 
+function isUpdateUnchecked({ operation }: StackResult, { base }: ResultDocument): boolean {
+  return operation !== 'UPDATE' && Boolean(base?.createdInstead);
+}
+
 /** Names the stacks that have a remark, and counts the others. */
 function listStable(stacks: readonly StackResult[], result: ResultDocument): string {
-  const entries = stacks.map(({ stackName, operation, changes, onAws }) => {
+  const entries = stacks.map((stack) => {
+    const { stackName, operation, changes, onAws } = stack;
     const remarks = [
       operation === 'UPDATE' && changes > 0 && pluralize(changes, 'change'),
-      operation !== 'UPDATE' && result.base?.createdInstead && 'update not checked',
+      isUpdateUnchecked(stack, result) && 'update not checked',
       onAws?.risks && changes > 0 && 'may fail or hang on AWS',
     ].filter(Boolean);
     return { stackName, suffix: remarks.length === 0 ? '' : ` (${remarks.join(', ')})` };

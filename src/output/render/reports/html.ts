@@ -6,7 +6,7 @@ import type {
   ResultDocument,
   ServiceResult,
 } from '../../result/index.ts';
-import { getCombinedVerdict } from '../../result/index.ts';
+import { getCombinedVerdict, isFailingWarning } from '../../result/index.ts';
 import { describeAcceptance } from '../acceptance-text.ts';
 import { getResourceName, omitResourceStep } from '../constructs.ts';
 import { omitRepeatedFaults } from '../environment-text.ts';
@@ -20,7 +20,7 @@ import { omitSimulatedIds } from '../simulated-ids.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatCause, formatSourceLocation } from '../source-text.ts';
 import { abbreviateAssets, pluralize, sanitizeText, shortenTaskId } from '../text.ts';
-import { formatCombinedVerdict, toWords } from '../verdict-text.ts';
+import { describeDecision, formatCombinedVerdict, toWords } from '../verdict-text.ts';
 import type { ReportContext } from './context.ts';
 import { type LabeledList, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
 import { escapeMarkup } from './markup.ts';
@@ -98,10 +98,12 @@ export function renderHtmlReport(
 function renderTotals(result: ResultDocument): readonly string[] {
   const totals = outlineTotals(result);
   if (totals === undefined) return [];
+  const alert = result.failedOnWarnings ? 'failed' : 'undetermined';
+  const style = totals.alert ? alert : result.verdict;
   return [
-    `<header class="${result.verdict}">`,
-    `<h1><span class="${totals.alert ? 'undetermined' : result.verdict}">${totals.alert ?? toWords(totals.verdict)}</span></h1>`,
-    `<p>${escapeMarkup(totals.text)}</p>`,
+    `<header class="${style}">`,
+    `<h1><span class="${style}">${totals.alert ?? toWords(totals.verdict)}</span></h1>`,
+    `<p>${escapeMarkup([totals.text, describeDecision(result) ?? []].flat().join('. '))}</p>`,
     renderLabeledList(summarizeInputs(result)),
     '</header>',
   ];
@@ -175,9 +177,11 @@ function renderStack(
   ]);
   const isHeadline = outlineTotals(result) === undefined;
   const heading = isHeadline ? 'h1' : 'h2';
+  const isBlocked = findings.some((one) => isFailingWarning(one, result));
+  const style = isBlocked ? 'failed' : worse;
   const body = [
-    `<header class="${worse}">`,
-    `<${heading}><span class="${worse}">${toWords(formatCombinedVerdict(stack))}</span> ${escapeMarkup(stackName)}</${heading}>`,
+    `<header class="${style}">`,
+    `<${heading}><span class="${style}">${isBlocked ? 'BLOCKED' : toWords(formatCombinedVerdict(stack))}</span> ${escapeMarkup(stackName)}</${heading}>`,
     ...[formatStackSummary(stack, result), ...explainStack(outline, result)].map(
       (text) => `<p>${escapeMarkup(text)}</p>`,
     ),

@@ -1,0 +1,29 @@
+// Adds the path that an image's files serve to a health check that got a 404.
+
+import { join, relative } from 'node:path';
+import type { Finding } from '../../../base/findings/index.ts';
+import { toForwardSlashes } from '../../../base/host/index.ts';
+import { findBuildByKey } from '../../../deploy/checks/agreements/terms.ts';
+import { listProjectFiles, loadAgreements } from '../../../input/discovery/index.ts';
+import type { CheckableStack } from '../../check/index.ts';
+
+const NOT_FOUND = /health checks fail: (\/\S*)(?: on port \d+)? returns 404\b/;
+
+/** With several images that offer another path, it is not known which one was checked. */
+export async function addServedPath(finding: Finding, stack: CheckableStack): Promise<Finding> {
+  const [, checked] = NOT_FOUND.exec(finding.title) ?? [];
+  if (finding.code !== 'TARGET-UNHEALTHY' || checked === undefined) return finding;
+  const { findHealthRoute } = await loadAgreements();
+  const target = await stack.findImages();
+  const found = Object.keys(target.profiles ?? {}).flatMap((key) => {
+    const build = findBuildByKey(target, key);
+    const served = build && findHealthRoute(listProjectFiles(build.context), build, checked);
+    if (!served) return [];
+    const file = toForwardSlashes(relative('.', join(build.context, served.at.path)));
+    return { route: served.route, place: `${file}:${served.at.line}` };
+  });
+  const [first] = found;
+  if (first === undefined || found.some(({ route }) => route !== first.route)) return finding;
+  const hint = `The image's files have the route ${first.route} (${first.place}). Set HealthCheckPath to it, with the prefix of its router if it has one, or add the route ${checked}.`;
+  return { ...finding, hint };
+}
