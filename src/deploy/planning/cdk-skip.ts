@@ -19,8 +19,9 @@ export function isSkippedByCdk(
   { fromAssembly, template, tags }: StackTarget,
   model: StackModel,
 ): boolean {
-  if (!fromAssembly || !world.base || isRealTime(world) || !WEAK_REFERENCE.test(template.text))
-    return false;
+  // CloudFormation, and not the CLI, updates a nested stack.
+  if (!fromAssembly || existing.rootId || !world.base || isRealTime(world)) return false;
+  if (!WEAK_REFERENCE.test(template.text)) return false;
   const [before, after] = [existing.model, model].map(({ body }) =>
     parseObject(body?.original ?? ''),
   );
@@ -49,7 +50,7 @@ export function listFormerResources(
   existing: Stack,
   { fromAssembly }: StackTarget,
 ): readonly FormerResource[] | undefined {
-  if (!fromAssembly || !world.base) return undefined;
+  if (!fromAssembly || existing.rootId || !world.base) return undefined;
   return listStackTree(world.engine, existing).flatMap(({ stackName, resources, model }) =>
     Object.values(resources).map((one) => ({
       ...one,
