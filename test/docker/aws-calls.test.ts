@@ -128,7 +128,7 @@ print(socket.gethostbyname('sqs.eu-west-1.amazonaws.com') == socket.gethostbynam
     const index = `GlobalSecondaryIndexes: [{ IndexName: byId, ${key('id')}, Projection: { ProjectionType: ALL } }]`;
     const updated = buildTemplate(kept(index) + queue('New'), `${variables}`);
     const second = await deploy(cli, updated, password);
-    assert.doesNotMatch(first.stderr + second.stderr, /the AWS emulator/i);
+    assert.doesNotMatch(first.stderr + second.stderr, /the AWS mock/i);
     const describe = `${LIST_QUEUES}
 print(len(boto3.client('s3').list_buckets()['Buckets']), len(boto3.client('sns').list_subscriptions()['Subscriptions']))
 print(boto3.client('dynamodb').scan(TableName='items', IndexName='byId')['Count'])`;
@@ -136,7 +136,7 @@ print(boto3.client('dynamodb').scan(TableName='items', IndexName='byId')['Count'
 
     const all = await listAll(cli);
     const emulator = all.find(({ Labels }) => Labels['overcast-cfn.backing']?.startsWith('aws-'));
-    await docker('restart', assertDefined(emulator, 'the emulator is running').Id);
+    await docker('restart', assertDefined(emulator, 'the mock is running').Id);
     await deploy(cli, buildTemplate(kept(index), `${variables}`), password);
     assert.deepEqual(await runPython(cli, LIST_QUEUES), ['Dead Jobs']);
 

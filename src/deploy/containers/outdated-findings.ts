@@ -18,7 +18,7 @@ const REASONS: Readonly<Record<OutdatedService['changes'][number], string>> = {
   preStartTasks: 'its preStart task has changed',
   volumes: 'its data is in another volume',
   liveValues: 'it has a value that could reach a live system',
-  hasServers: 'it needs the AWS emulator or a database that it lacks',
+  hasServers: 'it needs the AWS mock or a database that it lacks',
 };
 
 /** Completes a sentence after "because". */

@@ -49,14 +49,14 @@ export function runStop(workspace: Workspace, request: StopRequest): Promise<Lis
       if (saveFailure !== undefined)
         throw createSaveError(saveFailure, toBackingName(toStateIdentity(world, ''), key));
     if (emulators.some(([, { endpoint, savesData }]) => !endpoint && savesData === false))
-      note('The AWS emulator keeps running, because this one cannot save its data');
+      note('The AWS mock keeps running, because this one cannot save its data');
     return { items: stacks.map(({ stackName }) => ({ StackName: stackName })) };
   });
 }
 
 function createSaveError(reason: string, container: string): UserError {
-  return new UserError('NotAvailable', `The AWS emulator did not save its data: ${reason}`, {
-    hint: `Remove the cause, such as a full disk, and run this command again. While the emulator runs, it still has the data. To give up what it has not saved, run "docker rm -f ${container}".`,
+  return new UserError('NotAvailable', `The AWS mock did not save its data: ${reason}`, {
+    hint: `Remove the cause, such as a full disk, and run this command again. While the mock runs, it still has the data. To give up what it has not saved, run "docker rm -f ${container}".`,
   });
 }
 

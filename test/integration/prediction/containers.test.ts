@@ -586,7 +586,7 @@ concurrentTest(
   },
 );
 
-concurrentTest('a crash is undetermined if the AWS emulator cannot be pulled', async (t) => {
+concurrentTest('a crash is undetermined if the AWS mock cannot be pulled', async (t) => {
   const container = ', Environment: [{ Name: QUEUE, Value: !Ref Queue }]';
   const queue = '  Queue: { Type: AWS::SQS::Queue, Properties: { QueueName: jobs } }';
   const text = (serviceTemplate('client:1', { container }) + queue).replace(

@@ -15,7 +15,7 @@ export function addLostDataNote(outcome: StackOutcome): StackOutcome {
     code: 'EMULATOR-DATA-LOST',
     severity: 'note',
     logicalId: null,
-    title: `The AWS emulator has lost ${losses.join('; ')}`,
+    title: `The AWS mock has lost ${losses.join('; ')}`,
     where: null,
     evidence: [],
     hint: 'It keeps objects and table items if "overcast-cfn stop" or Docker ends it in order.',

@@ -42,7 +42,7 @@ export function addMissingValueNotes(
         severity: 'note',
         logicalId,
         key: value.name,
-        title: `${logicalId} asked for ${NOUNS[value.kind]} ${value.name}, which the emulator lacks. ${file ? `${file} defines it` : 'Pass it with --secrets-file'}`,
+        title: `${logicalId} asked for ${NOUNS[value.kind]} ${value.name}, which the mock lacks. ${file ? `${file} defines it` : 'Pass it with --secrets-file'}`,
         where: null,
         evidence: [],
         hint: file
@@ -91,7 +91,7 @@ function listMissingStores(
           severity: 'note',
           logicalId,
           key: name,
-          title: `${logicalId} names ${noun} ${name}, which the emulator lacks. Deploy ${file} first, with --runtime docker`,
+          title: `${logicalId} names ${noun} ${name}, which the mock lacks. Deploy ${file} first, with --runtime docker`,
           where: null,
           evidence: [],
           hint: 'Use --runtime docker and the same state folder for both templates.',

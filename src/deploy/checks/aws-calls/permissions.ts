@@ -141,7 +141,7 @@ function describeDenials(
     ? 'A trial task got the access denied error that AWS returns, and failed.'
     : calls.every(({ isSurvived }) => isSurvived)
       ? 'A trial task started without this permission, but whatever needs the call fails on AWS.'
-      : 'The emulator answered, but AWS returns an access denied error, and the tasks fail unless the application handles it.';
+      : 'The mock answered, but AWS returns an access denied error, and the tasks fail unless the application handles it.';
   return {
     code: 'AWS-CALL-DENIED',
     severity: crash ? 'error' : 'warning',

@@ -95,7 +95,7 @@ function describeBlockedCalls(
       `The connection fails because ${replacePhysicalIds(names, blocker.text)}`,
       ...calls.slice(1).map((call) => `A container also called ${formatNamed(call)}`),
     ]),
-    hint: `The emulator answered, but on AWS the call ${outcome}, and the tasks fail unless the application handles that. ${advice}`,
+    hint: `The mock answered, but on AWS the call ${outcome}, and the tasks fail unless the application handles that. ${advice}`,
     ...(remedy && { remedies: [remedy] }),
     ...(lacksEndpoint &&
       vpc !== undefined && {

@@ -1,8 +1,7 @@
 // Adds the path that an image's files serve to a health check that got a 404.
 
-import { join, relative } from 'node:path';
 import type { Finding } from '../../../base/findings/index.ts';
-import { toForwardSlashes } from '../../../base/host/index.ts';
+import { join, relative, toForwardSlashes } from '../../../base/host/index.ts';
 import { findBuildByKey } from '../../../deploy/checks/agreements/terms.ts';
 import { listProjectFiles, loadAgreements } from '../../../input/discovery/index.ts';
 import type { CheckableStack } from '../../check/index.ts';

@@ -34,7 +34,7 @@ export function createMotoConnector(
         await saveMoto(context, key);
       } catch (error) {
         if (!(error instanceof BackingError)) throw error;
-        const reason = `the emulator did not save its data: ${error.message}`;
+        const reason = `the mock did not save its data: ${error.message}`;
         const failures = waiting.map(({ entry }) => ({ resource: entry, reason }));
         return { started, stores: { release: async () => failures, fill: async () => [] } };
       }

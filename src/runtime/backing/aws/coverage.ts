@@ -33,7 +33,7 @@ export function describeCoverage(
       : `Check that the emulator at ${endpoint} is running with the stack's account, or use --aws-endpoint default.`;
   if ('unavailable' in status) {
     const names = used.map(describeEmulatedResource);
-    const [name = 'the AWS emulator'] = names;
+    const [name = 'the AWS mock'] = names;
     // An emulator that only observes calls does not explain a failure.
     const isNeeded = used.length > 0 || endpoint !== undefined;
     const emulator = {
@@ -54,7 +54,7 @@ export function describeCoverage(
     .filter(({ resource }) => used.some(({ arn }) => resource.arn.split(' ').includes(arn)))
     .map(({ resource: { kind, name }, reason }) => ({
       name: `the ${kind} ${name}`,
-      reason: `it could not be created in the AWS emulator (${reason})`,
+      reason: `it could not be created in the AWS mock (${reason})`,
       hint: /secret|parameter/.test(kind)
         ? 'Pass its value with --parameter-overrides or --secrets-file.'
         : 'Use another emulator with --aws-endpoint, or use --runtime simulation, which does not run the container.',
@@ -84,6 +84,6 @@ function describeObservation(
   const claim = 'Roles and routes allow the AWS calls that containers make';
   if (isObserved) return `${claim} later (only the calls so far were checked)`;
   return endpoint === undefined
-    ? `${claim} (the emulator is not moto, or an earlier release started it, so calls are not observed)`
+    ? `${claim} (the mock is not moto, or an earlier release started it, so calls are not observed)`
     : `${claim} (calls to the emulator of --aws-endpoint are not observed)`;
 }

@@ -61,7 +61,7 @@ export function createEmulator(context: BackingContext, state: EmulatorState): E
   };
   const noteFailures = (failures: readonly ResourceFailure[]) => {
     for (const { resource, reason } of failures)
-      note(`The ${resource.kind} ${resource.name} is out of date in the AWS emulator: ${reason}`);
+      note(`The ${resource.kind} ${resource.name} is out of date in the AWS mock: ${reason}`);
   };
   const listDeployed = () => listEmulatedResources([...context.worlds, context.world], accountId);
   const listDesired = (): readonly EmulatedResource[] => {
@@ -144,7 +144,7 @@ export function createEmulator(context: BackingContext, state: EmulatorState): E
   };
   const reportUnavailable = (error: unknown): EmulatorStatus => {
     if (!(error instanceof BackingError)) throw error;
-    note(`The AWS emulator is unavailable: ${error.message}`);
+    note(`The AWS mock is unavailable: ${error.message}`);
     const status = { unavailable: error.message };
     if (address === undefined) startFailure = status; // Later tasks do not wait for it again.
     present.clear();

@@ -45,7 +45,7 @@ export async function startMoto(
  */
 export async function saveMoto({ host, progress }: BackingContext, key: string): Promise<boolean> {
   if (host.volumes === undefined) return false;
-  return reportWait(progress, 'the AWS emulator to save its data', host.volumes.save(key));
+  return reportWait(progress, 'the AWS mock to save its data', host.volumes.save(key));
 }
 
 export function describeMoto(
@@ -83,10 +83,10 @@ async function startServer(
   if (container.isNew) delete state.certified;
   const local = `http://127.0.0.1:${container.ports[`${MOTO_PORT}/tcp`]?.[0]?.HostPort}`;
   const starting = waitForResponse(container, local, image, host.closing);
-  await reportWait(progress, 'the AWS emulator to start', starting);
+  await reportWait(progress, 'the AWS mock to start', starting);
   if (!host.cluster) {
     const restoring = awaitRestoredData(state, container, local, host.closing);
-    await reportWait(progress, 'the AWS emulator to restore its data', restoring);
+    await reportWait(progress, 'the AWS mock to restore its data', restoring);
   }
   // Unlike the address, the name survives a restart of the emulator.
   const remote = `http://${key}:${MOTO_PORT}`;

@@ -88,7 +88,7 @@ export async function callStoreAction(
 ): Promise<JsonObject> {
   const { status, body } = await reportWait(
     context.progress,
-    `the AWS emulator to ${action} ${kind} ${name}`,
+    `the AWS mock to ${action} ${kind} ${name}`,
     sendRequest(`${origin}${STORES_PATH}/${action}`, context.host.closing, {
       method: 'PUT',
       body: JSON.stringify({ kind, name, region }),

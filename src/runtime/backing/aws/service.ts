@@ -178,9 +178,7 @@ export function createAwsService(context: BackingContext): AwsService {
         } catch (error) {
           if (!(error instanceof BackingError)) throw error;
           state.saveFailure = error.message;
-          problems.push(
-            `The AWS emulator stays, because it did not save its data: ${error.message}`,
-          );
+          problems.push(`The AWS mock stays, because it did not save its data: ${error.message}`);
         }
       }
       return problems;
@@ -222,9 +220,9 @@ function noteEnd(context: BackingContext, state: EmulatorState): void {
   const unsaved = state.savesData ? [] : listStores(context, state).filter(isCurrent);
   for (const { entry } of unsaved)
     progress.note?.(
-      `The contents of ${entry.kind} ${entry.name} are not kept, because this AWS emulator cannot save its data`,
+      `The contents of ${entry.kind} ${entry.name} are not kept, because this AWS mock cannot save its data`,
     );
-  if (state.lost?.length) progress.note?.(`The AWS emulator had lost ${state.lost.join('; ')}`);
+  if (state.lost?.length) progress.note?.(`The AWS mock had lost ${state.lost.join('; ')}`);
 }
 
 /** Whether a stack that uses the emulator is neither stopped nor being deleted. */

@@ -158,7 +158,7 @@ async function importStore(holder: StoreHolder, { entry }: Store, key: string): 
 }
 
 function getVolumes({ host }: BackingContext): VolumeAccess {
-  return assertDefined(host.volumes, 'only Docker saves the data of the emulator');
+  return assertDefined(host.volumes, 'only Docker saves the data of the mock');
 }
 
 /** A failure of one store does not affect the others. */

@@ -227,7 +227,7 @@ async function startRelay(
   const hint = `Pull ${MOTO_IMAGE}, or replace it with --image.`;
   if ('unavailable' in status) throw new BackingError(status.unavailable, { hint });
   const { address } = status;
-  if (!address.isObserved) throw new BackingError('the AWS emulator is not moto', { hint });
+  if (!address.isObserved) throw new BackingError('the AWS mock is not moto', { hint });
   const body = JSON.stringify({
     server: `${toCognitoKey(accountId)}:${COGNITO_PORT}`,
     hosts: pools.flatMap(({ hosts }) => hosts),
@@ -238,12 +238,9 @@ async function startRelay(
   // An earlier release has started the emulator.
   if (!isReplaced && (await saveMoto(context, toEmulatorKey(accountId))))
     return startRelay(context, aws, accountId, images, pools, true);
-  throw new BackingError(
-    'an earlier release started the AWS emulator, which cannot save its data',
-    {
-      hint: 'Use another state directory.',
-    },
-  );
+  throw new BackingError('an earlier release started the AWS mock, which cannot save its data', {
+    hint: 'Use another state directory.',
+  });
 }
 
 function claimPoolVolume(context: BackingContext, { env, id }: UserPool): string {

@@ -199,7 +199,7 @@ export async function startContainer(
   const request = await addTrust(context, tracked, backing, plain, bundle).catch(
     (error: unknown) => {
       if (isConnectionLost(error) || tracked.closing.aborted) throw error;
-      const text = `The AWS SDKs in container ${name} support AWS_ENDPOINT_URL (it does not trust the emulator's certificate: ${parseDaemonError(error).message})`;
+      const text = `The AWS SDKs in container ${name} support AWS_ENDPOINT_URL (it does not trust the mock's certificate: ${parseDaemonError(error).message})`;
       context.emit(tracked.env, { type: 'assumed', task, text });
       return plain;
     },

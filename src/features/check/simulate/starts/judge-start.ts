@@ -48,7 +48,7 @@ const STAGES = {
   'target-health': 3,
 } as const;
 
-/** Decides what the start of a changed service shows (`docs/reference/starts.md`). */
+/** Decides what the start of a changed service shows (`docs/reference/pull-request-check.md#starts-in-docker`). */
 export function judgeStart(change: Start, base: Start | undefined): StartJudgment {
   const { failure } = change;
   if (change.outcome === 'healthy') return { kind: 'healthy' };
