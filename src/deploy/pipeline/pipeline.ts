@@ -51,6 +51,7 @@ import { addFindingSites } from './finding-sites.ts';
 import { addNestedPlaceholders } from './nested-placeholders.ts';
 import { extendCommand } from './next-step.ts';
 import { markFirstCreation, relaxCreationFaults } from './policy/first-creation.ts';
+import { limitFixClaims } from './policy/fix-scope.ts';
 import { addFindingOrigins, applyGuessPolicy, doubtOutages } from './policy/guesses.ts';
 import { markIdleHarm } from './policy/idle-harm.ts';
 import { addRaceWarnings } from './policy/races.ts';
@@ -156,6 +157,7 @@ const PIPELINE = {
     'cdk-terms': (reports, { targets }) => toCdkTerms(reports, targets),
     origins: (reports, { targets, worlds }) => addFindingOrigins(reports, targets, worlds),
     guesses: (reports) => reports.map(applyGuessPolicy),
+    'fix-scope': (reports) => reports.map(limitFixClaims),
     'idle-harm': (reports, { worlds }) => markIdleHarm(reports, worlds),
     // `explain` knows that the deployment has failed.
     scaling: (reports, { request }) =>

@@ -16,6 +16,7 @@ const API_KEY = { Name: 'KEY', ValueFrom: '/shop/key' };
 interface Project {
   readonly container?: object;
   readonly resources?: object;
+  readonly sections?: object;
   readonly secrets?: object;
   readonly scenario?: object;
   /** What the container prints before it exits. */
@@ -30,7 +31,7 @@ async function checkInDocker(t: TestContext, project: Project) {
     ...resources,
   };
   const directory = writeProjectFolder(t, {
-    'web.json': JSON.stringify({ Resources }),
+    'web.json': JSON.stringify({ ...project.sections, Resources }),
     'secrets.json': JSON.stringify(secrets),
     'scenario.json': JSON.stringify(scenario),
   });
@@ -141,4 +142,38 @@ test('check asks the registry for an image only with checkImages', async (t) => 
   assert.equal((await check({ directory })).result.verdict, 'stable');
   const { result } = await check({ directory, checkImages: true });
   assert.deepEqual([result.verdict, result.diagnosis[0]?.code], ['would-hang', 'IMAGE-NOT-PULLED']);
+});
+
+for (const [seed, name] of ['DB_PASSWORD', 'TODO_TOKEN', 'EXAMPLE_SALT'].entries())
+  test(`an invented input that the error does not name is not blamed (seed ${seed})`, async (t) => {
+    const other = { Name: name, ValueFrom: `/shop/other-${seed}` };
+    const advise = async (crash: string, ...Secrets: object[]) =>
+      (await checkInDocker(t, { container: { Secrets }, crash })).result.diagnosis[0]?.hint ?? '';
+    const named = 'ValueError: KEY is malformed';
+    const [alone, beside] = [await advise(named, API_KEY), await advise(named, other, API_KEY)];
+    assert.match(alone, /depends on .*\/shop\/key/);
+    assert.equal(beside.replace(/\. It also lacks \S+( \S+)*?other-\d/, ''), alone);
+    const unnamed = await advise('ValueError: malformed', other, API_KEY);
+    assert.match(unnamed, RegExp(`^The cause is unknown.*${name}, KEY\\.`));
+  });
+
+test('an error that names a variable under a false condition gets its parameter', async (t) => {
+  const project = (crash: string) => ({
+    container: {
+      Environment: [
+        { 'Fn::If': ['Signs', { Name: 'SIGNING_KEY', Value: 'a' }, { Ref: 'AWS::NoValue' }] },
+      ],
+    },
+    sections: {
+      Parameters: { KeyArn: { Type: 'String', Default: '' } },
+      Conditions: { Signs: { 'Fn::Not': [{ 'Fn::Equals': [{ Ref: 'KeyArn' }, ''] }] } },
+    },
+    crash,
+  });
+  const advise = async (crash: string) =>
+    JSON.stringify(
+      (await checkInDocker(t, project(crash))).result.diagnosis.map(({ hint }) => hint),
+    );
+  assert.match(await advise('ValueError: signing_key is required'), /parameter KeyArn/);
+  assert.doesNotMatch(await advise('ValueError: mode is required'), /KeyArn/);
 });

@@ -578,7 +578,7 @@ concurrentTest(
     assert.equal(inconclusive && verdicts(inconclusive), 'undetermined undetermined');
     assert.match(
       inconclusive?.diagnosis[0]?.title ?? '',
-      /^Web cannot keep running on this machine$/,
+      /^Web does not keep running here, where its inputs differ/,
     );
     assert.equal(inconclusive?.diagnosis[0]?.evidence.at(-1)?.text, EXIT_MESSAGES['client:1']);
     const [fails] = await runCommands(t, [deploys(web(text))], { runtime: 'docker' });
