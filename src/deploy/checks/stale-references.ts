@@ -3,6 +3,7 @@
 import {
   asText,
   escapeRegExp,
+  getAtPath,
   isContainerServiceType,
   parseObject,
 } from '../../base/common/index.ts';
@@ -20,8 +21,10 @@ interface DeletedResource {
   readonly stackName: string;
   readonly logicalId: string;
   readonly label: string;
-  /** Matches its name, its addresses, and a reference to a secret that had one of them. */
+  /** Matches its name and its addresses. */
   readonly name: RegExp;
+  /** Each matches a dynamic reference to a secret that had one of them. */
+  readonly references: readonly RegExp[];
 }
 
 const STEPS =
@@ -42,7 +45,9 @@ export function addStaleReferences(done: readonly StackOutcome[]): readonly Stac
     const broken = findings.filter(({ stopsTasks }) => stopsTasks && plan.isSkipped);
     const explained = findings.map((one) => (broken.includes(one) ? { ...one, hint: STEPS } : one));
     const isReported = findings.some(({ stopsTasks }) => stopsTasks);
-    const stale = isReported ? [] : deleted.flatMap((one) => describeUse(stacks, one) ?? []);
+    const stale = isReported
+      ? []
+      : deleted.flatMap((one) => describeUse(stacks, one, plan.target) ?? []);
     const lost = describeLostOutputs(plan.target, unchanged, done);
     return { ...outcome, findings: [...explained, ...stale, ...lost] };
   });
@@ -65,13 +70,11 @@ function listDeleted({ ended, world, plan }: StackOutcome): readonly DeletedReso
       if (physicalId === null || !gone.includes(physicalId)) return [];
       const addresses = listAddresses({ model, properties }).filter((one) => !kept.includes(one));
       const names = [physicalId.replace(/^https:.*\//, ''), ...addresses].map(escapeRegExp);
-      const own = `(?<![\\w-])(${names.join('|')})(?![\\w-])`;
-      const references = former.flatMap(
-        (one) => toSecretReference(one, new RegExp(own, 'i')) ?? [],
-      );
+      const name = new RegExp(`(?<![\\w-])(${names.join('|')})(?![\\w-])`, 'gi');
+      const references = former.flatMap((one) => toSecretReference(one, name) ?? []);
       const label =
         constructPath?.replace(/\/Resource$/, '') ?? `${logicalId} of stack ${stackName}`;
-      return { stackName, logicalId, label, name: new RegExp([own, ...references].join('|'), 'i') };
+      return { stackName, logicalId, label, name, references };
     },
   );
 }
@@ -86,15 +89,17 @@ function listAddresses({ model, properties }: Pick<StackResource, 'model' | 'pro
 function toSecretReference(
   { type, physicalId, properties: { Name, SecretString } }: FormerResource,
   name: RegExp,
-): string | undefined {
+): RegExp | undefined {
   const text = asText(SecretString) ?? '';
-  if (type !== 'AWS::SecretsManager::Secret' || !name.test(text)) return undefined;
+  if (type !== 'AWS::SecretsManager::Secret' || !text.match(name)) return undefined;
   const ids = [physicalId, Name].flatMap((one) => asText(one) ?? []).map(escapeRegExp);
   const keys = Object.entries(parseObject(text) ?? {}).flatMap(([key, value]) =>
-    name.test(String(value)) ? escapeRegExp(key) : [],
+    String(value).match(name) ? escapeRegExp(key) : [],
   );
   const key = `:SecretString:(${keys.join('|')})[:}]`;
-  return `\\{\\{resolve:secretsmanager:(${ids.join('|')})((:SecretString)?:*\\}|${key})`;
+  return new RegExp(
+    `\\{\\{resolve:secretsmanager:(${ids.join('|')})((:SecretString)?:*\\}|${key})`,
+  );
 }
 
 /** The stack keeps working, but its next update cannot resolve the reference. */
@@ -125,11 +130,21 @@ function describeLostOutputs(
 }
 
 /** Prefers the use by a task, which is the one that breaks the service. */
-function describeUse(stacks: readonly Stack[], deleted: DeletedResource): Finding | undefined {
+function describeUse(
+  stacks: readonly Stack[],
+  deleted: DeletedResource,
+  { template }: StackTarget,
+): Finding | undefined {
   const all = stacks.flatMap((stack) =>
     Object.values(stack.resources).map((resource) => ({ ...resource, stack })),
   );
-  const users = all.filter(({ properties }) => deleted.name.test(JSON.stringify(properties)));
+  const count = (value: unknown) => JSON.stringify(value ?? null).match(deleted.name)?.length ?? 0;
+  // A word that the template spells out, such as the name of a stage, comes from no reference.
+  const users = all.filter(
+    ({ logicalId, properties }) =>
+      count(properties) > count(getAtPath(template.body, ['Resources', logicalId, 'Properties'])) ||
+      deleted.references.some((one) => one.test(JSON.stringify(properties))),
+  );
   const task = users.find(
     ({ type }) => type === 'AWS::ECS::TaskDefinition' || isContainerServiceType(type),
   );

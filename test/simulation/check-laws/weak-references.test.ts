@@ -174,6 +174,16 @@ test('a skipped stack keeps what it read from a secret, unless it read another k
   assert.equal(checkEdit(t, read('mode'), rename).code, 0);
 });
 
+test('a word of the template that equals the deleted name is no reference', (t) => {
+  const spell = (text: string) =>
+    text.replace('"Environment":[', '$&{"Name":"STAGE","Value":"first-part"},');
+  const rename = (text: string) => text.replace('"QueueName":"first-part"', '"QueueName":"next"');
+  assert.equal(checkEdit(t, spell, rename).code, 6);
+  const edit = (text: string) => rename(text).replace('"Value":"one"', '"Value":"two"');
+  const unlinked = (text: string) => spell(text).replace('"Value":{"Ref":"Part"}', '"Value":"one"');
+  assert.equal(checkEdit(t, unlinked, edit).code, 0);
+});
+
 test('an output that a skipped stack still reads is a warning once it is removed', (t) => {
   const remove = (text: string) => text.replace('"Outputs":{"Part"', '"Outputs":{"Other"');
   const { code, stdout } = checkEdit(t, (text) => text, remove);
