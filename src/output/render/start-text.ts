@@ -22,6 +22,7 @@ export function explainFailedStart(
   const hasStarts = project?.services !== undefined || (project && runtime.kind === 'docker');
   const hasFailed = verdict === 'failed' || verdict === 'would-hang';
   if (!hasStarts || !hasFailed || parent !== null || failure !== null) return undefined;
-  const operation = duration === null ? 'has nothing to update' : 'completes the operation';
-  return `CloudFormation ${operation}, but the next task of a service does not start.`;
+  return duration === null
+    ? 'CloudFormation has nothing to update, but the next task of a service does not start.'
+    : 'The next task of a service does not start. An operation that waits for one fails.';
 }

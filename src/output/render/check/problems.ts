@@ -104,13 +104,19 @@ function describeEffects(effects: readonly FindingResult[]): string | undefined 
 /** Groups the new notes of each code that would take several blocks. */
 function groupRepeatedNotes(findings: readonly FindingResult[]): readonly Problem[] {
   const notes = findings.filter((one) => one.severity === 'note' && !isOld(one));
+  // What must exist on AWS matters only once the errors are repaired.
+  const canWait = findings.some((one) => one.severity === 'error' && !isOld(one));
   return [...new Set(notes.map(({ code }) => code))]
     .map((code) => notes.filter((one) => one.code === code) as [FindingResult])
-    .filter((group) => groupProblems(group).length > 1);
+    .filter(
+      (group) =>
+        groupProblems(group).length > 1 || (canWait && group[0].code === 'OUTSIDE-DEPENDENCY'),
+    );
 }
 
 function renderNotes([{ code, title }, ...others]: Problem, { width }: CheckOptions): string[] {
-  return wrapText(`note[${code}]: ${title}; ${others.length} more (--verbose)`, 0, width, 2);
+  const more = others.length > 0 ? `; ${others.length} more` : '';
+  return wrapText(`note[${code}]: ${title}${more} (--verbose)`, 0, width, 2);
 }
 
 function renderOldProblems(problems: readonly Problem[], options: CheckOptions): string[] {
