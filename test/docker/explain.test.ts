@@ -101,10 +101,7 @@ describe('predicting AWS from observed containers', { concurrency: true }, () =>
     const template = buildTemplate(await image(t, 'sleep 12; exit 3'));
     const agent = `' }, { Name: agent, Essential: false, Image: '${sidecar}' }]`;
     cli.write('web.yml', template.replace("' }]", agent));
-    const { child, ended, waitFor } = cli.begin('deploy web.yml --output json');
-    await waitFor(/Watching the replacement containers/); // at 42 s, when AWS would count a running task
-    child.kill('SIGINT'); // replacements would behave the same
-    const result = JSON.parse((await ended).stdout) as ResultDocument;
+    const { result } = await cli.json('deploy web.yml');
     assert.deepEqual([result.localVerdict, result.verdict], ['stable', 'would-hang']);
     const cause = result.diagnosis.find(({ code }) => code === 'CONTAINER-EXITED');
     assert.match(cause?.title ?? '', /stops with exit code 3 after 1\d s/);
