@@ -50,7 +50,7 @@ async function watchStart(
   let noteAtMs = world.nowMs + FIRST_NOTE_MS;
   let wasReady = false;
   let isDoubted = false;
-  let notedState: string | undefined;
+  let notedState = 'unstarted';
   const readSigns = () => readStartSigns(findServiceTask(world, service), world.nowMs);
   const beginControl = (signs: StartSigns | undefined): void => {
     const failure = task.findFailure() ?? describeRetry(signs?.task);
