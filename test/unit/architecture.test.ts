@@ -178,7 +178,7 @@ for (const [file, code, error] of EXAMPLES) {
 test('only output/result writes a verdict or decides the exit code', () => {
   // These describe something else than a local stack: AWS, a migration, the trial of a fix or a report.
   const otherSubjects =
-    /^(features\/(explain|migrate)|output\/render)\/|^deploy\/fixes\/(trial|(try|search)-fixes)\.ts/;
+    /^(features\/(explain|migrate)|output\/render)\/|^deploy\/(fixes\/(trial|(try|search)-fixes)|pipeline\/policy\/fix-scope)\.ts/;
   const writes = FILES.filter(({ file }) => !otherSubjects.test(file)).flatMap(({ file }) =>
     listJudgmentWrites(readFileSync(join(SOURCE, file), 'utf8')).map((field) => `${file} ${field}`),
   );

@@ -164,6 +164,8 @@ export interface FindingFacts {
   readonly isEmptySecret?: boolean;
   /** The key that a secret lacks. */
   readonly missingKey?: string;
+  /** The path for which a health check got a 404. */
+  readonly unservedPath?: string;
   /** Set if the fault can only stop a first creation. */
   readonly creationFault?: CreationFault;
   /** Findings of one stack and code with the same `key` are merged. `effect` describes this one. */

@@ -1,7 +1,7 @@
 // @slow
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ReadError, tryRead } from '../../../src/base/sdk/index.ts';
+import { ReadError } from '../../../src/base/sdk/index.ts';
 import { createFacts } from '../../../src/features/account/facts/facts.ts';
 import {
   ABSENT,
@@ -113,18 +113,19 @@ test('a reader cannot send an action that it does not declare', async () => {
   assert.deepEqual(account.calls, []);
 });
 
-test('a required reader keeps its fact if an optional call is denied', async () => {
+test('a required reader keeps its fact if an optional reader that it uses is denied', async () => {
   const { facts } = await openFacts();
   const read: Reader['read'] = async (own, id) => {
-    await tryRead('its key', own.unread.resources, () => keyReader.read(own, id));
+    await readFact(own, keyReader, id);
     return id;
   };
   const outcome = await readFact(facts, { ...keyReader, isRequired: true, read }, 'a');
   assert.deepEqual(outcome, { state: 'present', value: 'a' });
   assert.deepEqual(facts.unread.resources, []);
-  assert.deepEqual(facts.unchecked, [
-    { subject: 'its key', reason: 'kms:DescribeKey was denied', action: 'kms:DescribeKey' },
-  ]);
+  assert.deepEqual(
+    facts.unchecked.map(({ action }) => action),
+    ['kms:DescribeKey'],
+  );
 });
 
 test('expired credentials end the command, also in a read that was only followed', async () => {

@@ -92,6 +92,7 @@ function diagnoseUnhealthyTarget(
         ? explainRedirect(path, location, change)
         : `ECS replaces every task that fails these checks. ${explainServerError(codes, path) ?? change}`,
       ...explainLoopbackProxy(service, codes, port),
+      ...(codes === '404' && { facts: { unservedPath: path } }),
       because: stopped,
       remedies: qualifyPathChanges(
         codes,

@@ -6,12 +6,10 @@ import { findBuildByKey } from '../../../deploy/checks/agreements/terms.ts';
 import { listProjectFiles, loadAgreements } from '../../../input/discovery/index.ts';
 import type { CheckableStack } from '../../check/index.ts';
 
-const NOT_FOUND = /health checks fail: (\/\S*)(?: on port \d+)? returns 404\b/;
-
 /** With several images that offer another path, it is not known which one was checked. */
 export async function addServedPath(finding: Finding, stack: CheckableStack): Promise<Finding> {
-  const [, checked] = NOT_FOUND.exec(finding.title) ?? [];
-  if (finding.code !== 'TARGET-UNHEALTHY' || checked === undefined) return finding;
+  const checked = finding.facts?.unservedPath;
+  if (checked === undefined) return finding;
   const { findHealthRoute } = await loadAgreements();
   const target = await stack.findImages();
   const found = Object.keys(target.profiles ?? {}).flatMap((key) => {
