@@ -51,7 +51,7 @@ async function commitProject(t: TestContext, start = 'true', hasTemplate = true)
     const file = join(cli.folder, 'seen');
     return { ...ended, seen: existsSync(file) ? readFileSync(file, 'utf8') : '' };
   };
-  return { cli, rehearse };
+  return { cli, rehearse, temporary };
 }
 
 describe('a rehearsal', () => {
@@ -59,6 +59,29 @@ describe('a rehearsal', () => {
     const { code, result, seen, stderr } = await (await commitProject(t)).rehearse();
     assert.deepEqual([code, seen], [0, 'before:1 test:2 '], stderr);
     assert.deepEqual(result.base, { target: 'HEAD', deployed: true });
+  });
+
+  test('leaves nothing after a signal, and does not touch a saved stack', async (t) => {
+    const { cli, temporary } = await commitProject(t);
+    const env = { CDK_DOCKER: DOCKER_CLI, TMPDIR: temporary };
+    const deploy = `deploy web.yml --dockerfile ${NAME}=Dockerfile`;
+    assert.equal((await cli.run(`${deploy} --runtime docker`, env)).code, 0);
+    const observe = async () => [
+      (await listObjects()).toSorted(),
+      readFileSync(join(cli.folder, '.overcast-cfn/docker.json'), 'utf8'),
+      readdirSync(temporary).filter((one) => !one.includes('cache')),
+    ];
+    const before = await observe();
+    cli.write('wait.cjs', `console.error('seed' + 'ing'); setInterval(() => {}, 1000);`);
+    const { child, ended, waitFor } = cli.begin(
+      `${deploy} --base HEAD --before-update node\twait.cjs`,
+      env,
+    );
+    await waitFor(/seeding/);
+    child.kill('SIGTERM');
+    const { code, stderr } = await ended;
+    assert.equal(code, 143, stderr);
+    assert.deepEqual(await observe(), before);
   });
 
   test('is undetermined if the command fails', async (t) => {
