@@ -42,7 +42,7 @@ test('a change that keeps the next task from starting fails the check, and keeps
 
   const { stdout } = overcast(['check', '--base', 'HEAD', '--only-new'], directory);
   const [entry = ''] = /^ *accept:\n( +.*\n)+/m.exec(stdout) ?? assert.fail(stdout);
-  writeFiles(directory, { 'overcast-cfn.yml': entry.replace(/(?<=reason: ).*/, 'It is retired') });
+  writeFiles(directory, { 'overcast-cfn.yml': entry.replace(/<.*>/, 'It is retired') });
   assert.equal(run('--only-new').code, 0);
 });
 
