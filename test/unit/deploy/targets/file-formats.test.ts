@@ -24,6 +24,8 @@ const ENCODINGS: { readonly [name: string]: (text: string) => Buffer } = {
   'UTF-8 with a BOM': (text) => Buffer.from(`\uFEFF${text}`),
   'UTF-16 LE with CRLF': (text) => toUtf16(`\uFEFF${text.replaceAll('\n', '\r\n')}`),
   'UTF-16 BE': (text) => toUtf16(`\uFEFF${text}`).swap16(),
+  'UTF-16 LE without a BOM': toUtf16,
+  'UTF-16 BE without a BOM': (text) => toUtf16(text).swap16(),
 };
 
 const TEMPLATE = `Description: Café 🚀
@@ -146,7 +148,7 @@ test('a page of stack events without an event of the stack is undetermined', asy
         ? event
         : { ...event, ResourceStatus: 'CREATE_COMPLETE' },
     );
-  const page = write(t, toUtf16(`\uFEFF${stringify({ StackEvents, NextToken: 'next' })}`));
+  const page = write(t, toUtf16(stringify({ StackEvents, NextToken: 'next' })));
   const { result } = await explainEvidence({ template: write(t, TEMPLATE), evidence: [page] });
   assert.deepEqual(
     [result.verdict, result.stacks[0]?.status],
