@@ -211,6 +211,7 @@ export {
   SECRET_WORD,
   toWords,
 } from './secret-names.ts';
+export { findSecretStep, type SecretStep } from './secret-steps.ts';
 export { EXTENDED_TIMEOUT_MS, getServiceTimeoutMs } from './service-timeout.ts';
 export {
   ECS_DAEMON,

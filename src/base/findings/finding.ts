@@ -58,7 +58,7 @@ export interface FindingDescription {
   readonly restsOn?: readonly Origin[];
   /** Set if the fault can only stop the first creation of the stack. Never set for an update. */
   readonly firstCreationOnly?: true;
-  /** Set if a value must be stored in a secret of an earlier stack before this stack is deployed. */
+  /** Set if a value must be stored in a secret of an earlier deployment before this stack is deployed. */
   readonly awaitsSecret?: true;
   /**
    * What a warning would cost: lost data, or tasks that fail for want of a manual step or for what

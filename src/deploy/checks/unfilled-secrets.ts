@@ -1,13 +1,8 @@
 import { diagnosePreconditions, locateResource } from '../../analysis/diagnosis/index.ts';
 import { findUnfilledSecrets } from '../../aws/ecs/index.ts';
 import { listResourcesOfType } from '../../aws/resources/index.ts';
-import { findSecretArn, getSecretKeys } from '../../aws/secretsmanager/index.ts';
-import {
-  getMember,
-  parseObject,
-  type ServiceArn,
-  toEnvironmentKey,
-} from '../../base/common/index.ts';
+import { findSecretArn } from '../../aws/secretsmanager/index.ts';
+import { type ServiceArn, toEnvironmentKey } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import {
   listStackTree,
@@ -16,10 +11,11 @@ import {
 } from '../../cloudformation/engine/index.ts';
 import { replaceDynamicReferences } from '../../input/language/index.ts';
 import {
+  canFillSecret,
   createEcsContext,
+  describeSecret,
   findDeployedActor,
   getAccount,
-  isEarlierSecret,
   type World,
 } from '../../runtime/world/index.ts';
 import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
@@ -28,18 +24,11 @@ import { getLiveStack, isDeployed, type StackOutcome } from '../outcomes/stack-o
 import { canBeFilled, resolveAccountReference } from '../seeding/dynamic-references.ts';
 
 const SECRET_STEP =
-  'An earlier stack creates the secret. Its value must be stored before this stack is deployed.';
+  'An earlier deployment creates the secret. Its value must be stored before this stack is deployed.';
 
 const SECRET = 'AWS::SecretsManager::Secret';
-/** The value says that it is not the real one. A word that a name can have, such as "todo", does not. */
-const PLACEHOLDER_VALUE =
-  /placeholder|^dummy|(change|replace|fill|set|update)[\W_]?(me|this|later|in)(\b|_)/i;
-const MARKER = /^(TODO|TBD)\b/;
-/** The description asks for the step. That something else is done by hand, such as a rotation, does not. */
-const ASKS_FOR_VALUE =
-  /placeholder|\b(set|fill|add|enter|populat|replac|updat|stor|provid)\w*\b[^.]*\b(manually|by hand|later|after)\b|manually (set|fill|add|enter|populat|replac|updat)/i;
 
-/** Warns about resources that work only if somebody fills in a secret of an earlier stack. */
+/** Warns about resources that work only if somebody fills in a secret of an earlier deployment. */
 export function addSecretWarnings(outcome: StackOutcome): readonly Finding[] {
   const { world, findings, result } = outcome;
   const root = isDeployed(result) ? getLiveStack(outcome) : undefined;
@@ -51,7 +40,7 @@ function checkStack(world: World, stack: Stack): readonly Finding[] {
   const context = createEcsContext(world, toEnvironmentKey(stack.place));
   const fillable = listResourcesOfType(context.account.other, SECRET)
     .map(([arn]) => arn)
-    .filter((arn) => isEarlierSecret(world, arn, stack));
+    .filter((arn) => canFillSecret(world, arn, stack));
   if (fillable.length === 0) return [];
   return Object.values(stack.resources).flatMap((resource) => {
     const { logicalId, physicalId } = resource;
@@ -59,7 +48,11 @@ function checkStack(world: World, stack: Stack): readonly Finding[] {
     const unfilled = fillable
       .map((arn) => ({
         arn,
-        failures: service ? findUnfilledSecrets(context, service, arn, fillable) : [],
+        failures: service
+          ? findUnfilledSecrets(context, service, arn, fillable).filter(({ missingKey }) =>
+              canFillSecret(world, arn, stack, missingKey),
+            )
+          : [],
       }))
       .filter(({ failures }) => failures.length > 0);
     if (unfilled.length === 0) return checkReferences(world, stack, resource);
@@ -130,22 +123,8 @@ function describeStep(
   id: string,
   key: string | undefined,
 ): Pick<Finding, 'harm' | 'excuse' | 'awaited'> {
-  const { secrets, other } = getAccount(world, toEnvironmentKey(stack.place));
-  const arn = findSecretArn(other, id) ?? id;
-  const { Name, Description, SecretString, GenerateSecretString } =
-    listResourcesOfType(other, SECRET).find(([one]) => one === arn)?.[1] ?? {};
-  const stated = SecretString ?? getMember(GenerateSecretString, 'SecretStringTemplate') ?? '';
-  const keys = getSecretKeys(secrets, other, arn);
-  const values = Object.values(parseObject(String(stated)) ?? {});
-  const isOpen =
-    keys === 'no-value' ||
-    keys?.length === 0 ||
-    SecretString === '' ||
-    values.includes('') ||
-    (values.length > 0 ? values : [stated])
-      .map(String)
-      .some((one) => PLACEHOLDER_VALUE.test(one) || MARKER.test(one)) ||
-    ASKS_FOR_VALUE.test(String(Description ?? ''));
+  const arn = findSecretArn(getAccount(world, toEnvironmentKey(stack.place)).other, id) ?? id;
+  const { name, isOpen } = describeSecret(world, stack, arn);
   const isFilled = world.base?.disproved.some((fault) => fault.includes(arn));
   const excuse = isFilled
     ? 'the base already depends on a value that somebody has stored in the secret'
@@ -153,6 +132,6 @@ function describeStep(
   return {
     harm: 'manual-step',
     ...(excuse && { excuse }),
-    awaited: { ...(typeof Name === 'string' && { name: Name }), ...(key && { key }) },
+    awaited: { ...(name !== undefined && { name }), ...(key && { key }) },
   };
 }

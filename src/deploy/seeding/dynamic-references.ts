@@ -19,9 +19,9 @@ import type { DynamicReferenceResult, Stack } from '../../cloudformation/engine/
 import { ENGINE_FAILURES } from '../../cloudformation/engine/index.ts';
 import { type DynamicReference, isPublicParameter } from '../../input/language/index.ts';
 import {
+  canFillSecret,
   findDeployedActor,
   getAccount,
-  isEarlierSecret,
   type World,
   waiveFault,
 } from '../../runtime/world/index.ts';
@@ -59,11 +59,12 @@ export function resolveStackReference(
   return { type: 'assumed', text, kind: 'dependency' };
 }
 
-/** Whether the reference reads a secret of an earlier stack, which no scenario describes. */
+/** Whether the reference reads a secret that somebody can fill in, and that no scenario describes. */
 export function canBeFilled(world: World, stack: Stack, reference: DynamicReference): boolean {
   const { secrets, other } = getAccount(world, toEnvironmentKey(stack.place));
   const arn = 'secretId' in reference ? findSecretArn(other, reference.secretId) : undefined;
-  if (arn === undefined || !isEarlierSecret(world, arn, stack)) return false;
+  const key = 'jsonKey' in reference ? reference.jsonKey : undefined;
+  if (arn === undefined || !canFillSecret(world, arn, stack, key)) return false;
   return !listSecretNameCandidates(arn).some((name) => Object.hasOwn(secrets.secrets, name));
 }
 

@@ -1,6 +1,6 @@
 // The runs from which a change is compared with its base.
 
-import type { EnvironmentKey } from '../../base/common/index.ts';
+import type { EnvironmentKey, SecretStep } from '../../base/common/index.ts';
 import { addCached, findCached, reuseWork } from '../../base/host/index.ts';
 import { forkMemoryStore } from '../../base/store/index.ts';
 import type { ReusedReports } from '../../deploy/documents/reused-reports.ts';
@@ -34,7 +34,7 @@ import type { AgreementCheck } from '../../input/discovery/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { FindingResult } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
-import { createEcsContext, listTaskFaults } from '../../runtime/world/index.ts';
+import { createEcsContext, listBaseSecrets, listTaskFaults } from '../../runtime/world/index.ts';
 import { type BaseAccount, deployBase, type omitInvalid } from './deploy-base.ts';
 import { deployEachStack } from './deploy-each-stack.ts';
 import { identifySimulation } from './reuse-key.ts';
@@ -84,6 +84,8 @@ export interface Versions {
     /** Returns what the update from `base` to these stacks has found. */
     listUpdates(): Promise<readonly BaseRun[]>;
   };
+  /** By root stack, how the project fills in secrets before the update. */
+  readonly secretSteps?: { readonly [stackName: string]: readonly SecretStep[] };
   /** Stops at an invalid base, even if `onlyNew` allows the creation of its stacks. */
   readonly needsValid?: boolean;
   /** Set if the findings of the update matter only if a stack fails. */
@@ -170,9 +172,10 @@ async function deployVersion(
 
 export async function updateAccount(
   { workspace, stacks: deployed }: BaseAccount,
-  { head, base, request, deploy }: Comparison,
+  comparison: Comparison,
 ): Promise<Update> {
-  const waived = await finishBase(workspace, request, base.scenario !== undefined, head.scenario);
+  const { head, base, request, deploy } = comparison;
+  const waived = await finishBase(workspace, comparison);
   let changesValue = false;
   const onChangedValue = (): void => {
     changesValue = true;
@@ -235,10 +238,9 @@ export async function examineBase(
 /** Ends the waiving of every fault, and returns what the base could not be deployed without. */
 function finishBase(
   workspace: Workspace,
-  { lockTimeoutMs, purpose }: ResolvedDeploy,
-  hasFacts: boolean,
-  scenario: Scenario | undefined,
+  { request: { lockTimeoutMs, purpose }, base, head: { scenario }, secretSteps = {} }: Comparison,
 ): Promise<{ readonly hasFaults: boolean; readonly assumptions: readonly string[] }> {
+  const hasFacts = base.scenario !== undefined;
   return runTransaction(workspace, { lockTimeoutMs }, 'deploy', async (tx) => {
     const observations: string[] = [];
     for (const world of tx.worlds) {
@@ -258,6 +260,7 @@ function finishBase(
         base.disproved.push(...listTaskFaults(createEcsContext(world, key), hasFacts));
       // The update has failed on AWS, and its base can be a copy of it, so that disproves nothing.
       if (purpose?.kind === 'explain') base.disproved.length = 0;
+      else base.secrets = listBaseSecrets(world, secretSteps);
       tx.session(kind).commit();
     }
     const bases = tx.worlds.flatMap(({ base }) => base ?? []);

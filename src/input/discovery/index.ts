@@ -40,7 +40,7 @@ export {
 export { listsStacks, readTemplate } from './config-stacks.ts';
 export { type CommandFault, findCommandFaults } from './deploy/command-faults.ts';
 export { findLostTemplates } from './deploy/lost-templates.ts';
-export { findTimelyPush, findTimelySecret } from './deploy/stated-steps.ts';
+export { findTimelyPush, listSecretSteps } from './deploy/stated-steps.ts';
 export { discoverInSteps, discoverProject } from './discover.ts';
 export { addEarlierLinks } from './earlier-links.ts';
 export { selectBaseStage, selectStages } from './environments/select-stages.ts';

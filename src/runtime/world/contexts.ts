@@ -31,10 +31,11 @@ import type { ServiceView } from '../../base/events/index.ts';
 import { findDeployedActor } from './actors.ts';
 import { identifyTaskFault, waiveFault } from './deployed-base.ts';
 import { isExistingResource } from './existing-stacks.ts';
+import { canFillSecret } from './filled-secrets.ts';
 import { mayStandFor } from './placeholder-ids.ts';
 import { hasPendingRoutes, isDeployingCluster, listPlannedResources } from './planned-resources.ts';
 import { omitSimulatedText } from './simulated-text.ts';
-import { findServiceStack, isEarlierSecret } from './stacks.ts';
+import { findServiceStack } from './stacks.ts';
 import type { World } from './world.ts';
 
 const WORLD = Symbol('world');
@@ -102,11 +103,11 @@ export function createEcsContext(
       holdsServices: world.holdsServices === true,
       existsOnAws: (physicalId: string) => isExistingResource(world, physicalId),
       // A base records the fault, so that an update of the secret does not bring it back.
-      canBeFilled: (arn: string, service: ServiceArn) =>
+      canBeFilled: (arn: string, service: ServiceArn, key?: string) =>
         // A container needs the value.
         world.kind === 'simulation' &&
         !world.base?.isDeploying &&
-        isEarlierSecret(world, arn, findServiceStack(world, service)),
+        canFillSecret(world, arn, findServiceStack(world, service), key),
       isDeployingCluster: (name: string) => isDeployingCluster(world, key, name),
       listPlaceholders: () =>
         Object.values(world.engine.stacks).flatMap(({ model }) => model.invented ?? []),

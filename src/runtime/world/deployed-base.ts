@@ -7,6 +7,7 @@ import {
   type TaskStartFailure,
 } from '../../aws/ecs/index.ts';
 import type { AssumedResources } from '../../aws/resources/index.ts';
+import type { SecretStep } from '../../base/common/index.ts';
 import { createRecord } from '../../base/events/index.ts';
 
 /** What was waived to deploy a base. It exists only in throwaway accounts and is never saved. */
@@ -15,6 +16,8 @@ export interface DeployedBase extends AssumedResources {
   isDeploying: boolean;
   /** Identifies the faults that the base has and survives, which therefore do not stop an update. */
   readonly disproved: string[];
+  /** By the ARN of each secret of the base, the steps that precede the update of its stack. */
+  secrets?: { readonly [arn: string]: readonly SecretStep[] };
   /** The real value of each input that the update has read. See `base-values.ts`. */
   reads?: { [key: string]: string };
 }

@@ -32,6 +32,7 @@ export {
   isAbsentOnAws,
   isCreationAssumed,
 } from './existing-stacks.ts';
+export { canFillSecret, describeSecret, listBaseSecrets } from './filled-secrets.ts';
 export { bringStackBack, listRootStacks, resolveMoves, setStackAside } from './moved-stacks.ts';
 export {
   type AccountResource,
@@ -48,7 +49,6 @@ export {
   getLatestOperation,
   getStackSettings,
   isChangeSetCurrent,
-  isEarlierSecret,
   isUndeleted,
   listAllStacks,
 } from './stacks.ts';

@@ -1,10 +1,6 @@
 import type { ServiceArn } from '../../base/common/index.ts';
 import type { StackResource } from '../../cloudformation/engine/index.ts';
-import {
-  listPhysicalResources,
-  listStackTree,
-  type Stack,
-} from '../../cloudformation/engine/index.ts';
+import { listPhysicalResources, type Stack } from '../../cloudformation/engine/index.ts';
 import {
   type ChangeSet,
   type ContainerSettings,
@@ -34,27 +30,6 @@ export function findServiceStack({ engine }: World, service: ServiceArn): Stack 
   // Most calls concern a stack in progress, and a server can have many others.
   const active = engine.active.flatMap((id) => engine.stacks[id] ?? []);
   return active.find(isOwner) ?? Object.values(engine.stacks).find(isOwner);
-}
-
-/** Whether a separate deployment created the secret. An update of it can discard what was filled in. */
-export function isEarlierSecret(
-  { engine }: World,
-  arn: string,
-  reader: Stack | undefined,
-): boolean {
-  const stacks = Object.values(engine.stacks);
-  const owner = stacks.find((stack) =>
-    listPhysicalResources(stack).some(
-      ({ type, physicalId, status }) =>
-        type === 'AWS::SecretsManager::Secret' &&
-        physicalId === arn &&
-        status === 'CREATE_COMPLETE',
-    ),
-  );
-  if (owner === undefined || reader === undefined) return false;
-  return !stacks
-    .map((stack) => listStackTree(engine, stack))
-    .some((tree) => tree.includes(owner) && tree.includes(reader));
 }
 
 export function getLatestOperation({ operation, operations }: Stack) {

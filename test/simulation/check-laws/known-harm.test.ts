@@ -249,7 +249,7 @@ for (const seed of listSeeds(Math.ceil(SEEDS / 50))) {
 
   test(`a missing key blocks in any stack, unless a step has evidence (SEED=${seed})`, (t) => {
     const { one } = createChooser(seed);
-    const [files, Properties, isStated] = one(isEarlier ? FILLS : FILLS.slice(0, 3));
+    const [files, Properties, isStated] = one(FILLS);
     const DesiredCount = one([1, 1, 1, 0]);
     const write = (read: (arn: object) => object) =>
       place(
@@ -271,6 +271,17 @@ for (const seed of listSeeds(Math.ceil(SEEDS / 50))) {
     );
   });
 }
+
+test('a step counts for a secret of the same stack only if the base has that secret', (t) => {
+  const Login = { Type: 'AWS::SecretsManager::Secret', Properties: NAMED };
+  const ValueFrom = { 'Fn::Join': ['', [{ Ref: 'Login' }, ':token::']] };
+  const head = {
+    'web.json': writeStack({ Login }, { container: { Secrets: [{ Name: 'TOKEN', ValueFrom }] } }),
+    'README.md': `Before you deploy, run:\n${PUT.replace('"$ID"', 'login')}`,
+  };
+  assertDecision(t, { 'web.json': writeStack({ Login }) }, head, /README.md takes the step in time/);
+  assertDecision(t, { 'web.json': writeStack({}) }, head, 'TASK-LACKS');
+});
 
 test('a secret that the base has had filled in can get another key', (t) => {
   const write = (...keys: string[]) =>

@@ -43,8 +43,8 @@ export interface AccountServices extends RegionalStores {
   readonly holdsServices?: boolean;
   /** Whether the user has stated that the stack of a resource exists on AWS. */
   readonly existsOnAws?: (physicalId: string) => boolean;
-  /** Whether somebody can fill in a secret between its stack and that of a service. */
-  readonly canBeFilled?: (secretArn: string, service: ServiceArn) => boolean;
+  /** Whether somebody can fill in a secret before the deployment of a service. */
+  readonly canBeFilled?: (secretArn: string, service: ServiceArn, key?: string) => boolean;
   /** Whether a stack that is being deployed, or another stack of its root, has the cluster. */
   readonly isDeployingCluster?: (name: string) => boolean;
   /** Lists the values that were invented for any stack. */

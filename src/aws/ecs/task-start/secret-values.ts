@@ -126,7 +126,10 @@ function validateSecretValue(
   const { at, isEmptySecret, missingKey, contents, isMistake, ...details } = problem;
   const arn = findSecretArn(task.account.other, required.secret);
   const isFilled = isEmptySecret && arn !== undefined && task.account.existsOnAws?.(arn);
-  if (isFilled || (contents !== undefined && !isMistake && canBeFilled(task, required.secret))) {
+  if (
+    isFilled ||
+    (contents !== undefined && !isMistake && canBeFilled(task, required.secret, missingKey))
+  ) {
     task.assume(`${claim} (it is filled in after its stack is deployed)`);
     return [];
   }
@@ -142,13 +145,17 @@ function validateSecretValue(
 }
 
 /** A scenario that describes the secret states what it contains. */
-function canBeFilled({ account, service, caller }: TaskStartContext, secret: string): boolean {
+function canBeFilled(
+  { account, service, caller }: TaskStartContext,
+  secret: string,
+  key?: string,
+): boolean {
   const arn = findSecretArn(account.other, secret);
   if (arn === undefined || service === null || caller !== undefined) return false;
   const isDescribed = listSecretNameCandidates(secret).some((name) =>
     Object.hasOwn(account.secrets.secrets, name),
   );
-  return !isDescribed && account.canBeFilled?.(arn, service) === true;
+  return !isDescribed && account.canBeFilled?.(arn, service, key) === true;
 }
 
 interface SecretProblem {

@@ -7,6 +7,7 @@ import type { OpenedEnvironment, RunMode } from '../open/open-environment.ts';
 import { createAncestors } from './history/ancestors.ts';
 import type { GroupStarter } from './starts/start-services.ts';
 import { createGroupDeployer, type GroupDeployer } from './update/run-group.ts';
+import { mapSecretSteps } from './update/secret-steps.ts';
 import { type Change, createGroupUpdater, type GroupUpdater } from './update/update-group.ts';
 
 export type LocalInputs = Parameters<typeof createGroupDeployer>[2];
@@ -59,6 +60,10 @@ async function routeUpdate(
     earlier: createAncestors(base, loaded, request, outdir),
     groups,
     request,
+    secretSteps: mapSecretSteps(
+      loaded.files,
+      groups.flatMap(({ stacks }) => stacks),
+    ),
   });
   if (mode.kind === 'revision') {
     const change = toChange(mode.base);

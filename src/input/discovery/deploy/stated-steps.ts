@@ -1,6 +1,7 @@
 // Finds the script or README that takes a manual step before a deployment needs its result.
 
 import { posix } from 'node:path';
+import { memoizeWeakly, type SecretStep } from '../../../base/common/index.ts';
 import { listProjectCommands, type ProjectCommand } from '../commands/index.ts';
 import { pushesToEcr } from '../images/pushes.ts';
 import type { ProjectFiles } from '../model.ts';
@@ -10,11 +11,6 @@ export interface WaitingStack {
   /** The names under which a command can deploy it. */
   readonly names: readonly string[];
   readonly template: string;
-}
-
-interface AwaitedSecret {
-  readonly name?: string;
-  readonly key?: string;
 }
 
 const DOCUMENT = /\.(md|rst|adoc)$|(^|\/)README$/i;
@@ -54,40 +50,42 @@ export function findTimelyPush(
   );
 }
 
-/** Returns the file that stores the missing key in a secret in time. */
-export function findTimelySecret(
-  files: ProjectFiles,
-  stack: WaitingStack,
-  awaited: AwaitedSecret,
-): string | undefined {
-  const names = Object.values(awaited);
+/** Lists the steps that store a value in a secret in time. */
+export function listSecretSteps(files: ProjectFiles, stack: WaitingStack): readonly SecretStep[] {
+  const steps = readSecretSteps(files);
+  if (steps.length === 0) return steps;
   const late = listProjectCommands(files).commands.filter(
     (one) => WRITES_SECRET.test(one.words.join(' ')) && locateStep(one, files, stack) === 'late',
   );
-  return files.paths.find((path) => {
-    const isDocument = DOCUMENT.test(path);
-    const lines = isDocument || SCRIPT.test(path) ? (files.read(path)?.split('\n') ?? []) : [];
-    return lines.some((text, index) => {
-      const isStep = WRITES_SECRET.test(text)
-        ? (isDocument || !COMMENT.test(text)) && mayWrite(lines.slice(index), awaited)
-        : isDocument && FILLS_SECRET.test(text) && /secret/i.test(text) && !FORBIDS.test(text);
-      if (!isStep || late.some(({ file, line }) => file === path && line === index + 1))
-        return false;
-      const near = lines.slice(Math.max(0, index - NEAR_LINES), index + NEAR_LINES).join(' ');
-      const words = near.split(/[^\w/+@.-]+|\.\B/);
-      return names.length === 0 || names.some((name) => words.includes(name));
-    });
-  });
+  return steps.filter(
+    ({ file, line }) => !late.some((one) => one.file === file && one.line === line),
+  );
 }
 
-/** A command that spells out another secret, or a value without the key, does not supply it. */
-function mayWrite(lines: readonly string[], { name, key }: AwaitedSecret): boolean {
+const readSecretSteps = memoizeWeakly((files: ProjectFiles) =>
+  files.paths.flatMap((file): readonly (SecretStep & { readonly line: number })[] => {
+    const isDocument = DOCUMENT.test(file);
+    const content = (isDocument || SCRIPT.test(file) ? files.read(file) : undefined) ?? '';
+    const lines = (isDocument ? /secret/i : WRITES_SECRET).test(content) ? content.split('\n') : [];
+    return lines.flatMap((text, index) => {
+      const isCommand = WRITES_SECRET.test(text);
+      const isStep = isCommand
+        ? isDocument || !COMMENT.test(text)
+        : isDocument && FILLS_SECRET.test(text) && /secret/i.test(text) && !FORBIDS.test(text);
+      if (!isStep) return [];
+      const near = lines.slice(Math.max(0, index - NEAR_LINES), index + NEAR_LINES).join(' ');
+      const words = near.split(/[^\w/+@.-]+|\.\B/);
+      return [{ file, line: index + 1, words, ...(isCommand && readCommand(lines.slice(index))) }];
+    });
+  }),
+);
+
+function readCommand(lines: readonly string[]): Pick<SecretStep, 'name' | 'command'> {
   const end = lines.findIndex((line) => !/\\\s*$/.test(line));
   const command = lines.slice(0, end + 1).join(' ');
-  const [, id] = /--secret-id[ =]["']?([\w/+@.-]+)["']?(?:\s|$)/.exec(command) ?? [];
-  const isOtherSecret = id !== undefined && name !== undefined && id !== name && /[a-z]/.test(id);
+  const [, name = ''] = /--secret-id[ =]["']?([\w/+@.-]+)["']?(?:\s|$)/.exec(command) ?? [];
   const isLiteral = /--secret-string[ =]["']\{.*\}["']/.test(command) && !command.includes('...');
-  return !isOtherSecret && !(isLiteral && key !== undefined && !command.includes(key));
+  return { ...(/[a-z]/.test(name) && { name }), ...(isLiteral && { command }) };
 }
 
 /** A step is late if its script has waited for the stack before it, and does not deploy that again. */

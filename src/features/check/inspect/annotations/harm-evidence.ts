@@ -1,14 +1,13 @@
 // Weighs the harm that a deployment has found against what only the project and its base show.
 
-import { isGuess, jsonEquals } from '../../../../base/common/index.ts';
-import { toForwardSlashes } from '../../../../base/host/index.ts';
+import { findSecretStep, isGuess, jsonEquals } from '../../../../base/common/index.ts';
 import { NO_SUCCESSOR } from '../../../../deploy/checks/update-cost/data-loss.ts';
 import { isDeployed } from '../../../../deploy/outcomes/stack-outcome.ts';
 import { expandTarget } from '../../../../deploy/targets/expand-target.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
 import {
   findTimelyPush,
-  findTimelySecret,
+  listSecretSteps,
   type ProjectFiles,
 } from '../../../../input/discovery/index.ts';
 import { viewStack, walkStack } from '../../../../input/language/index.ts';
@@ -17,6 +16,7 @@ import {
   findOwningStack,
   type ResultDocument,
 } from '../../../../output/result/index.ts';
+import { toWaitingStack } from '../../simulate/update/secret-steps.ts';
 import type { AccountAnnotator } from '../annotate.ts';
 
 interface Versions {
@@ -106,13 +106,10 @@ function confirmDockerfile(finding: FindingResult, { base }: Versions): FindingR
 function weighStep(finding: FindingResult, files: ProjectFiles, { head }: Versions): FindingResult {
   const target = head.find(({ stackName }) => stackName === findOwningStack(finding, head));
   if (target === undefined || finding.restsOn?.some(isGuess)) return finding;
-  const stack = {
-    names: [target.stackName, target.artifact?.id ?? target.stackName],
-    template: toForwardSlashes(target.template.file),
-  };
+  const stack = toWaitingStack(target);
   // A repository of an earlier stack has only a note, because the image can be pushed in between.
   const file = finding.awaitsSecret
-    ? findTimelySecret(files, stack, finding.awaited ?? {})
+    ? findSecretStep(listSecretSteps(files, stack), finding.awaited ?? {})
     : findTimelyPush(files, stack, finding.awaited?.name, finding.severity !== 'note');
   if (file !== undefined) return { ...finding, excuse: `${file} takes the step in time` };
   const text = 'No script or README of the project takes this step before the service needs it';

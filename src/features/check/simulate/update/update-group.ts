@@ -53,6 +53,7 @@ export interface Change {
   readonly earlier: Ancestors;
   readonly groups: readonly StackGroup[];
   readonly request: CheckRequest;
+  readonly secretSteps: NonNullable<Versions['secretSteps']>;
   /** @default - the stacks of `base` */
   readonly bases?: OpenedBase;
 }
@@ -274,6 +275,7 @@ function selectVersions(
     unreadable,
     directories: listDirectories(change),
     cacheOwner: sources,
+    secretSteps: change.secretSteps,
     ...(warnings.length > 0 && {
       undeployed: { ...narrowBase(named, group, head), warnings, listUpdates },
     }),
