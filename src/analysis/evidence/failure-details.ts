@@ -50,7 +50,9 @@ export function addFailureDetails(event: RecordedEvent): RecordedEvent {
   const isRejected =
     /^(Resource handler returned message: ")?Invalid request provided: (?!.*HandlerErrorCode)/s.test(
       reason,
-    ) || isRejection(event.statusReason ?? '');
+    ) ||
+    reason.includes('The following hook(s) failed') ||
+    isRejection(event.statusReason ?? '');
   const cause = {
     ...event.cause,
     ...(detail && { detail }),

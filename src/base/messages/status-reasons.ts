@@ -62,6 +62,10 @@ export const STATUS_REASONS: readonly Message[] = [
     hint: 'Set ExecutionRoleArn on the task definition to a role that ecs-tasks.amazonaws.com can assume.',
   },
   {
+    pattern: /The following hook\(s\) failed/,
+    hint: "A CloudFormation Hook of the account has rejected the resource. The stack's event for that Hook has the rule in HookStatusReason. Make the resource comply, or ask the owner of the Hook.",
+  },
+  {
     pattern: /ECS Service Linked Role does not exist/,
     hint: 'Run "aws iam create-service-linked-role --aws-service-name ecs.amazonaws.com", and deploy again.',
   },

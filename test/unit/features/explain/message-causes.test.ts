@@ -130,6 +130,8 @@ const CASES: readonly MessageCase[] = [
   ["(service ink) was unable to place a task. The closest matching (container-instance 0a1b) doesn’t have the agent connected.", 'NO-ROOM', /agent.*disconnected/],
   [toFailedRow('ECS::TaskDefinition', 'Invalid request provided: Create TaskDefinition: No Fargate configuration exists for given values: 256 CPU, 4096 memory.'), 'RESOURCE-FAILED', /Cpu and Memory/],
   [toFailedRow('ECS::CapacityProvider', 'Invalid request provided: CreateCapacityProvider error: ECS Service Linked Role does not exist.'), 'RESOURCE-FAILED', /create-service-linked-role/],
+  // Source: the tests of the CDK CLI's stack monitor, and HookStatusReason in the API's StackEvent.
+  [toFailedRow('ECS::Service', 'The following hook(s) failed: [Shop::Guard::Ports]'), 'RESOURCE-FAILED', /HookStatusReason/, /not a known message/],
   [toFailedRow('ElasticLoadBalancingV2::Listener', "Certificate 'arn:aws:acm:::certificate/0a1b' not found"), 'RESOURCE-FAILED', /same account and Region/],
   [toFailedRow('ElasticLoadBalancingV2::Listener', 'Invalid request provided: AWS::ElasticLoadBalancingV2::Listener Validation exception'), 'RESOURCE-FAILED', /CloudTrail/, /message names/],
   [toFailedRow('AutoScaling::AutoScalingGroup', 'Group did not stabilize. {current/minSize/maxSize} group size = {0/1/2}.'), 'RESOURCE-FAILED', /describe-scaling-activities/],
