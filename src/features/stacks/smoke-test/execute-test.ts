@@ -79,11 +79,11 @@ async function runTestCommand(
       ...env,
       OVERCAST_CFN_OUTPUTS: file,
     };
-    const { shell, warning } = chooseTestShell(command, variables);
+    const { shell, settings, warning } = chooseTestShell(command, variables);
     if (warning) reader.onLine(warning);
     const { reason, exitCode, lines } = await captureShellCommand(command, {
       directory: '.',
-      variables,
+      variables: { ...variables, ...settings },
       shell,
       signal,
       pipes: openOutputPipes(),

@@ -6,9 +6,12 @@ import { existsSync } from '../../../base/host/index.ts';
 interface TestShell {
   /** Undefined for the system's shell. */
   readonly shell?: string;
+  /** What that shell needs in addition. */
+  readonly settings?: { readonly [name: string]: string };
   readonly warning?: string;
 }
 
+const PREFIXES = ['OVERCAST_CFN_', 'OUTPUT_'];
 const VARIABLE = /\$\{?((?:OVERCAST_CFN|OUTPUT)_\w+)/;
 
 export function chooseTestShell(
@@ -32,8 +35,28 @@ export function chooseTestShell(
     .map((root) => win32.join(root, 'bin', 'sh.exe'))
     .find((path) => exists(path));
   return shell
-    ? { shell }
+    ? { shell, settings: excludeFromConversion(variables, read) }
     : {
         warning: `cmd.exe does not expand $${name}. Write %${name}%, or install Git for Windows, whose sh then runs the command.`,
       };
+}
+
+/** Git's sh would give a native program a Windows path for an output such as /ecs/web. */
+function excludeFromConversion(
+  variables: NodeJS.ProcessEnv,
+  read: (name: string) => string,
+): NonNullable<TestShell['settings']> {
+  const values = Object.entries(variables).flatMap(([name, value]) =>
+    PREFIXES.some((prefix) => name.startsWith(prefix)) && /^\/[^;]+$/.test(value ?? '')
+      ? `${value}`
+      : [],
+  );
+  return Object.fromEntries(
+    Object.entries({ MSYS2_ENV_CONV_EXCL: PREFIXES, MSYS2_ARG_CONV_EXCL: values }).flatMap(
+      ([name, own]) => {
+        const all = [read(name), ...own].filter(Boolean);
+        return all.length === 0 || all[0] === '*' ? [] : [[name, all.join(';')]];
+      },
+    ),
+  );
 }
