@@ -10,7 +10,16 @@ interface StartObservations {
 }
 
 export type Purpose =
-  | { readonly kind: 'deploy' | 'project-deploy' | 'check' | 'explain' | 'trial' | 'before-starts' }
+  | {
+      readonly kind:
+        | 'deploy'
+        | 'project-deploy'
+        | 'check'
+        | 'explain'
+        | 'trial'
+        | 'replay'
+        | 'before-starts';
+    }
   | { readonly kind: 'control'; readonly calls?: readonly ReplayedCall[] | undefined }
   | { readonly kind: 'after-starts'; readonly observed?: StartObservations }
   | { readonly kind: 'deployed-base' | 'examined-base'; readonly update: Purpose };
@@ -54,6 +63,8 @@ const STAGES = {
   control: [...HEAD, ...PROJECT, 'suppressions'],
   /** Checks a condition that may hold. The caller suppresses the findings that it keeps. */
   trial: [...HEAD, ...PROJECT],
+  /** Shows only which stacks of an earlier update have failed, and why. */
+  replay: ['skipped-stacks', 'later-operations', 'suppressions'],
   /** Finds the services whose containers the caller then starts. */
   'before-starts': [...HEAD, ...PROJECT, 'suppressions', 'separate-starts'],
   /** Without observations, the containers are assumed to work. */
@@ -104,8 +115,11 @@ export function toBasePurpose<Request extends PurposeOption>(
   const update = 'update' in purpose ? purpose.update : purpose;
   return {
     ...request,
-    // A trial takes the base that the check has simulated.
-    purpose: { kind, update: update.kind === 'trial' ? { kind: 'control' } : update },
+    // These take the base that the check has simulated.
+    purpose: {
+      kind,
+      update: ['trial', 'replay'].includes(update.kind) ? { kind: 'control' } : update,
+    },
     ...(kind === 'deployed-base' && { predict: false }),
   };
 }

@@ -88,7 +88,7 @@ export async function planWithPlaceholders(
       earlier && targets.length === initial.length
         ? await revisePrediction({ ...earlier, before: tx, targets: initial }, targets, predict)
         : await predict(targets);
-    return { targets, plan, findings: prediction.findings, ...(needsPrediction && { prediction }) };
+    return { targets, plan, findings: prediction.findings, ...(!runFunctions && { prediction }) };
   };
   const first = await judge(initial, plan);
   const run = (targets: readonly StackTarget[]) =>

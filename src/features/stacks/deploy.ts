@@ -126,6 +126,7 @@ export async function deployOnce(
         scenario,
         known,
         defaultRuntime: 'simulation',
+        inspectsOnlyFailures: request.purpose?.kind === 'replay',
         reused: opened?.reused,
         search: opened?.search,
         onChangedValue: opened?.onChangedValue,

@@ -3,7 +3,11 @@
 import type { StackReport } from '../../deploy/documents/result-document.ts';
 import type { OperationRunner } from '../../deploy/execution/run-operation.ts';
 import type { RuntimeChoice } from '../../deploy/planning/choose-runtime.ts';
-import type { DeployContext, DeployPlan } from '../../deploy/planning/plan-stacks.ts';
+import type {
+  DeployContext,
+  DeployPlan,
+  PlaceholderMemory,
+} from '../../deploy/planning/plan-stacks.ts';
 import { collectNoEchoValues } from '../../deploy/planning/plan-stacks.ts';
 import type { PredictedRun } from '../../deploy/prediction/predict.ts';
 import type { Outcome } from '../../deploy/requests/index.ts';
@@ -34,6 +38,9 @@ export interface PlannedDeployment {
   /** Whether nothing but the images ties the stacks to the chosen runtime. */
   readonly isFreeChoice: boolean;
 }
+
+/** The run with which a search has ended is the prediction of a later creation too. */
+const predictions = new WeakMap<PlaceholderMemory, PredictedRun>();
 
 /** Returns an outcome if a stack is rejected, or if an earlier operation cannot be finished. */
 export async function planDeployment(
@@ -67,10 +74,13 @@ export async function planDeployment(
     ? {
         targets: search.targets,
         plan: seedAndPlan(planning, search.targets),
-        prediction: undefined,
+        prediction: predictions.get(search),
       }
     : await planWithPlaceholders(planning, requested, (stacks) => seedAndPlan(planning, stacks));
   search.targets = targets;
+  // Only a deployed base continues past its errors.
+  if (prediction && !targets.some((one) => one.continuesPastErrors))
+    predictions.set(search, prediction);
   if ('rejection' in plan) return reportRejection(context, targets, plan, runner);
   const isMoving = targets.some((one) => one.formerOutputs);
   // The plan of a move lacks the outputs from which Docker was chosen.

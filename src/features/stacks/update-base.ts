@@ -11,7 +11,7 @@ import { type Outcome, omitProgress, type ResolvedDeploy } from '../../deploy/re
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
-import { applyFailurePolicy, isUpdateCost } from '../../output/result/index.ts';
+import { applyFailurePolicy, isNewError, isUpdateCost } from '../../output/result/index.ts';
 import {
   type Comparison,
   type Deploy,
@@ -215,6 +215,7 @@ async function collectBaseFindings(
   const runs: BaseRun[] = [...unreadable, ...(outcome ? [outcome] : [])].map((one) => one.result);
   if (update.interrupted || (comparison.isReplay && update.result.verdict === 'stable'))
     return runs;
+  const readsOnlyErrors = comparison.request.purpose?.kind === 'replay';
   const hasUnmatched = (): boolean => {
     const { diagnosis, suppressed = [] } = markResult(
       update.result,
@@ -222,13 +223,14 @@ async function collectBaseFindings(
       listDirectories(comparison),
     );
     // No creation has the cost of an update.
-    return [...diagnosis, ...suppressed].some((one) => one.introduced && !isUpdateCost(one));
+    const read = readsOnlyErrors ? diagnosis.filter(isNewError) : [...diagnosis, ...suppressed];
+    return read.some((one) => one.introduced && !isUpdateCost(one));
   };
   // A fault of a template stays old in a stack with a new name.
   const renamed = base.stacks.map((one) =>
     one.renamedTo ? { ...one, stackName: one.renamedTo } : one,
   );
-  if (update.hasFaults || invalid.length > 0 || hasUnmatched())
+  if ((!readsOnlyErrors && (update.hasFaults || invalid.length > 0)) || hasUnmatched())
     runs.push(await examineBase(workspace, renamed, comparison));
   // What the named base has stays old, even if it was not deployed.
   if (undeployed && hasUnmatched())

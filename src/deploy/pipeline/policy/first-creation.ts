@@ -40,7 +40,7 @@ export function markFirstCreation(
   request: ResolvedDeploy | undefined,
 ): readonly StackReport[] {
   const isDeployment = request !== undefined && isOwnDeployment(request);
-  const isReplay = ['control', 'trial'].includes(request?.purpose?.kind ?? '');
+  const isReplay = ['control', 'trial', 'replay'].includes(request?.purpose?.kind ?? '');
   const offer =
     isDeployment || request?.purpose?.kind === 'explain'
       ? ''

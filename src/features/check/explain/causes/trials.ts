@@ -17,7 +17,7 @@ import { editFiles, type FileEdit } from './edits.ts';
 const MAX_TRIALS = 10;
 const MIN_TRIALS = 2;
 /** A trial can deploy all stacks, so a large project gets fewer. */
-const MAX_STACK_TRIALS = 80;
+const MAX_STACK_TRIALS = { full: 80, brief: 24 };
 const MAX_COSTLY_STACKS = 4;
 
 export interface Trial {
@@ -59,7 +59,8 @@ export function createTrials(
 ): Trials {
   // With an invalid base, a trial can also deploy several ancestors.
   const isCostly = original.diagnosis.some(({ code }) => code === 'BASE-FAILED');
-  const affordable = isCostly ? 0 : Math.floor(MAX_STACK_TRIALS / original.stacks.length);
+  const budget = isCostly ? 0 : MAX_STACK_TRIALS[isBrief ? 'brief' : 'full'];
+  const affordable = Math.floor(budget / original.stacks.length);
   const least = isBrief && isCostly && original.stacks.length > MAX_COSTLY_STACKS ? 0 : MIN_TRIALS;
   const limit = Math.max(least, Math.min(MAX_TRIALS, affordable));
   const done = new Map<string, Trial>();

@@ -3,9 +3,9 @@ import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources
 import type { Outcome } from '../../../../deploy/requests/outcomes.ts';
 import { type FindingResult, isNewError } from '../../../../output/result/index.ts';
 import { selectOutcomes } from '../results/select-outcomes.ts';
-import { runGroup } from '../update/run-group.ts';
 import { type GroupContext, type GroupRun, isInterrupted, listOwnFindings } from './group-run.ts';
 import { listProblems } from './guessed-links.ts';
+import { rerunGroup } from './rerun-group.ts';
 import { describeProblem } from './unused-stacks.ts';
 
 // Keeps an old fault in a stack that only adds to what a service uses from affecting that service.
@@ -18,7 +18,7 @@ export async function isolateAttachedFaults(
   first: GroupRun,
   context: GroupContext,
 ): Promise<GroupRun> {
-  const { project, deploy } = context;
+  const { project } = context;
   const isIncidental = (stack: LinkedTarget): boolean =>
     stack.isAttached === true &&
     !context.isChanged(stack) &&
@@ -40,8 +40,7 @@ export async function isolateAttachedFaults(
       : omitStack(stacks, broken);
     const effect = isWhole ? 'only what it adds to other stacks is used' : 'it is left out';
     run = {
-      stacks: next,
-      outcomes: await runGroup(next, deploy),
+      ...(await rerunGroup(run, next, context)),
       choices: [...choices, ...listProblems(run, broken.stackName, project, effect)],
     };
   }
@@ -64,10 +63,8 @@ export async function isolateAttachedFaults(
 }
 
 /** A stack that fails cannot add anything, so the others must also work with the attachments of its base. */
-async function omitNewAttachments(
-  run: GroupRun,
-  { before = [], deploy, isChanged }: GroupContext,
-): Promise<GroupRun> {
+async function omitNewAttachments(run: GroupRun, context: GroupContext): Promise<GroupRun> {
+  const { before = [], isChanged } = context;
   const stacks = run.stacks.map((stack) => {
     const old = before.find(({ stackName }) => stackName === stack.stackName);
     if (!old || !stack.faultyResources || !isChanged(stack)) return stack;
@@ -80,8 +77,8 @@ async function omitNewAttachments(
   const fails = (outcomes: readonly Outcome[]): boolean =>
     isInterrupted(outcomes) || outcomes.some(({ result }) => result.diagnosis.some(isNewError));
   if (fails(run.outcomes) || stacks.every((one) => run.stacks.includes(one))) return run;
-  const outcomes = await runGroup(stacks, deploy);
-  return fails(outcomes) ? { ...run, stacks, outcomes } : run;
+  const other = await rerunGroup(run, stacks, context);
+  return fails(other.outcomes) ? { ...run, ...other } : run;
 }
 
 export function omitStack(

@@ -41,17 +41,17 @@ export async function runWithExcuses(
   const isExcused = (error: FindingResult): boolean =>
     listParties(error, group.stacks).some((name) => spare.includes(name));
   const deploy: GroupDeployer = (stacks) => given(stacks, isExcused);
+  // It has the results of all stacks, before `isolateAttachedFaults` omits some.
+  let first: GroupRun | undefined;
   const context: Context = {
     ...group,
     deploy,
     async runWithout(omitted, order = group.order) {
       const all = applyOrder(group.stacks, order);
       const stacks = all.filter((one) => omitted.includes(one.stackName)).reduce(omitStack, all);
-      const run = await isolateAttachedFaults(
-        await runWithGuesses(stacks, deploy, project),
-        context,
-      );
-      return { ...run, undeployed: omitted };
+      const run = await runWithGuesses(stacks, context, project, first);
+      first ??= run;
+      return { ...(await isolateAttachedFaults(run, context)), undeployed: omitted };
     },
   };
   let run = await context.runWithout([]);

@@ -2,11 +2,10 @@
 
 import { memoizeWeakly } from '../../../../base/common/index.ts';
 import { identifyInStack, isErrorFinding } from '../../../../base/findings/index.ts';
-import { selectAffectedStacks } from '../../../../deploy/planning/affected-stacks.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import type { StackGroup } from '../../../../deploy/project/stack-groups.ts';
 import type { Project, ProjectChoice } from '../../../../input/discovery/index.ts';
-import { type GroupDeployer, runGroup } from '../update/run-group.ts';
+import { runGroup } from '../update/run-group.ts';
 import {
   addDependencies,
   type GroupRun,
@@ -14,6 +13,7 @@ import {
   listOwnFindings,
   type Stacks,
 } from './group-run.ts';
+import { type Rerunner, rerunGroup } from './rerun-group.ts';
 import { describeProblem } from './unused-stacks.ts';
 
 const listOptional = memoizeWeakly(({ stacks }: Project): readonly string[] =>
@@ -56,22 +56,28 @@ function omitLinks(
 /**
  * Runs a group. Placeholders replace the guessed links to a stack that only they need and that is
  * not stable, and those of a stack that has fewer errors without them. The problem is then listed.
+ *
+ * @param earlier - The run of another reading of the group
  */
 export async function runWithGuesses(
   stacks: Stacks,
-  deploy: GroupDeployer,
+  rerunner: Rerunner,
   project: Project,
+  earlier?: GroupRun,
 ): Promise<GroupRun> {
-  let run: GroupRun = { stacks, outcomes: await runGroup(stacks, deploy), choices: [] };
+  const first = earlier
+    ? await rerunGroup(earlier, stacks, rerunner)
+    : { stacks, outcomes: await runGroup(stacks, rerunner.deploy) };
+  let run: GroupRun = { ...first, choices: [] };
   for (const step of [omitBrokenProviders, omitHarmfulLinks]) {
-    if (!isInterrupted(run.outcomes)) run = await step(run, deploy, project);
+    if (!isInterrupted(run.outcomes)) run = await step(run, rerunner, project);
   }
   return run;
 }
 
 async function omitBrokenProviders(
   run: GroupRun,
-  deploy: GroupDeployer,
+  rerunner: Rerunner,
   project: Project,
 ): Promise<GroupRun> {
   const describe = (name: string) =>
@@ -79,12 +85,15 @@ async function omitBrokenProviders(
   const broken = listOptional(project).filter((name) => describe(name).length > 0);
   if (broken.length === 0) return run;
   const stacks = omitLinks(run.stacks, project, (_, provider) => broken.includes(provider));
-  return { stacks, outcomes: await runGroup(stacks, deploy), choices: broken.flatMap(describe) };
+  return {
+    ...(await rerunGroup(run, stacks, rerunner)),
+    choices: broken.flatMap(describe),
+  };
 }
 
 async function omitHarmfulLinks(
   run: GroupRun,
-  deploy: GroupDeployer,
+  rerunner: Rerunner,
   project: Project,
 ): Promise<GroupRun> {
   const optional = listOptional(project);
@@ -98,15 +107,12 @@ async function omitHarmfulLinks(
     omitLinks(run.stacks, project, (user) => users.includes(user));
   const runWith = async (stacks: readonly LinkedTarget[]): Promise<GroupRun> => ({
     ...run,
-    stacks,
-    outcomes: await runGroup(stacks, deploy),
+    ...(await rerunGroup(run, stacks, rerunner)),
   });
   const failed = run.stacks.filter((stack) => listErrors(run, stack).length > 0);
   const suspects = listUsers(failed);
   if (suspects.length === 0) return run;
-  const unlinked = unlink(suspects);
-  const subjects = [...suspects, ...failed.map(({ stackName }) => stackName)];
-  const trial = await runWith(selectAffectedStacks(unlinked, subjects, run.stacks).simulated);
+  const trial = await runWith(unlink(suspects));
   if (isInterrupted(trial.outcomes)) return trial;
   const improved = failed.filter((stack) => {
     const [before, after] = [listErrors(run, stack), listErrors(trial, stack)];
@@ -115,9 +121,8 @@ async function omitHarmfulLinks(
   const users = listUsers(improved);
   if (users.length === 0) return run;
   const effect = 'placeholders replace the outputs that were linked to it by name. With those';
-  const isFinal = users.length === suspects.length && trial.stacks.length === unlinked.length;
   return {
-    ...(isFinal ? trial : await runWith(unlink(users))),
+    ...(users.length === suspects.length ? trial : await runWith(unlink(users))),
     choices: [
       ...run.choices,
       ...improved.flatMap(({ stackName }) => listProblems(run, stackName, project, effect)),

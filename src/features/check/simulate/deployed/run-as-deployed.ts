@@ -13,10 +13,11 @@ export async function runAsDeployed(
   { deploy, updater }: Route,
   opened: OpenedEnvironment,
 ): Promise<GroupRun> {
+  const before = opened.command.base && updater?.getBaseStacks(group);
   // A CDK app states its stacks and their order.
-  if (group.app || stacks.length < 2) return runWithGuesses(stacks, deploy, opened.project);
+  if (group.app || stacks.length < 2)
+    return runWithGuesses(stacks, { deploy, before }, opened.project);
   const { decideDeployedGroup } = await import('./deployed-group.ts');
   const { runWithExcuses } = await import('./excuses.ts');
-  const before = opened.command.base && updater?.getBaseStacks(group);
   return runWithExcuses(decideDeployedGroup(stacks, before, opened), deploy);
 }

@@ -10,6 +10,7 @@ import {
   selectInheritedFaults,
 } from '../../../../deploy/pipeline/base-failure.ts';
 import { isBaseNote } from '../../../../deploy/pipeline/new-findings.ts';
+import { selectAffectedStacks } from '../../../../deploy/planning/affected-stacks.ts';
 import type { Outcome } from '../../../../deploy/requests/index.ts';
 import {
   type FindingResult,
@@ -99,7 +100,11 @@ async function suspectPendingLoss(
   const mayRepair = notes.length > 0 && result.stacks.some(({ changes }) => changes > 0);
   const commits = mayRepair ? ancestors.list(hasApp) : [];
   if (commits.length === 0) return undefined;
-  const created = await change.replay({ stacks: [], unreadable: [] }, head);
+  const faulty = notes.map((one) => findOwningStack(one, head));
+  const { simulated } = selectAffectedStacks(head, faulty);
+  const created = await change.replay({ stacks: [], unreadable: [] }, simulated, {
+    needsWarnings: true,
+  });
   if (created.interrupted) return 'interrupted';
   const remains = ({ code, logicalId }: FindingResult): boolean =>
     created.result.diagnosis.some((one) => one.code === code && one.logicalId === logicalId);
@@ -330,5 +335,7 @@ async function updateBefore(
 }
 
 function replayBase(from: GroupBase, change: GroupChange): Promise<readonly Outcome[]> {
-  return deployEachStack(change.base.stacks, (to) => change.replay(from, to));
+  return deployEachStack(change.base.stacks, (to) =>
+    change.replay(from, to, { needsWarnings: true }),
+  );
 }

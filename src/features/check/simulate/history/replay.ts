@@ -48,16 +48,15 @@ export interface GroupChange {
   update(deployed: DeployedVersions, needsValid?: boolean): Promise<Attempt>;
   /** Omits the stacks that an update between two earlier versions cannot affect or need. */
   selectReached(from: GroupBase, to: readonly StackTarget[]): readonly StackTarget[];
-  /**
-   * Simulates an update between two earlier versions.
-   *
-   * @param all - The whole later version. A stack that it lacks stays deployed
-   */
-  replay(
-    from: GroupBase,
-    to: readonly StackTarget[],
-    all?: readonly StackTarget[],
-  ): Promise<Outcome>;
+  /** Simulates an update between two earlier versions. */
+  replay(from: GroupBase, to: readonly StackTarget[], options?: ReplayOptions): Promise<Outcome>;
+}
+
+interface ReplayOptions {
+  /** The whole later version. A stack that it lacks stays deployed. */
+  readonly all?: readonly StackTarget[];
+  /** Without it, only the verdicts and the errors are complete. */
+  readonly needsWarnings?: boolean;
 }
 
 /** A stack that still has the version of a commit, and the update that it did not get. */
@@ -115,7 +114,7 @@ export async function replayCommits(
     const key = JSON.stringify([commit, before.map((one) => [one.stackNames, one.commit])]);
     const update = () =>
       deployEachStack(change.selectReached(deployed, next.stacks), (to) =>
-        change.replay(deployed, to, next.stacks),
+        change.replay(deployed, to, { all: next.stacks, needsWarnings: later === undefined }),
       );
     const outcomes = await memoize(update, updates)(key);
     if (outcomes.some(({ interrupted }) => interrupted)) return 'interrupted';

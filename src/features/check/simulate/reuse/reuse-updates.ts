@@ -56,7 +56,7 @@ export async function reuseUpdate(
     fromAws ||
     checkImages ||
     runFunctions ||
-    !['check', 'control', 'trial'].includes(purpose?.kind ?? '')
+    !['check', 'control', 'trial', 'replay'].includes(purpose?.kind ?? '')
   )
     return run(base.stacks, head.stacks);
   const isCheck = purpose?.kind === 'check';

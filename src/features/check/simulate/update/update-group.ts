@@ -186,12 +186,13 @@ function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<Outc
       return narrowBase(opened.groups.get(group) ?? NO_BASE, group, head);
     },
     update: (deployed, needsValid) => updateFrom(deployed, update, needsValid),
-    async replay(base, next, stacks = group.stacks) {
+    async replay(base, next, { all: stacks = group.stacks, needsWarnings } = {}) {
+      const control = toControlRequest(options);
       const earlier = {
         ...update,
         group: { ...group, stacks },
         head: next,
-        options: toControlRequest(options),
+        options: needsWarnings ? control : { ...control, purpose: { kind: 'replay' } as const },
         isReplay: true,
       };
       return (await updateFrom({ base, warnings: [] }, earlier)).outcome;
