@@ -131,6 +131,7 @@ export const SUITES = {
       'test/integration/finding-samples/missing-images',
       'test/integration/finding-samples/validated',
       'test/simulation/check-laws/certainty',
+      'test/simulation/container-inputs',
       'test/integration/stacks/project-containers',
       'test/integration/stacks/arm-daemon',
       'test/integration/check/dockerfile-steps',

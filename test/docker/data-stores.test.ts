@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { before, describe, type TestContext, test } from 'node:test';
@@ -219,6 +219,30 @@ describe('data stores in containers', { concurrency: 2 }, () => {
     assert.deepEqual(await cli.list('volume'), [kept?.[1]]);
     assert.match(await succeed(cli, 'delete web --volumes'), /Removed the data of web\/Db/);
     assert.deepEqual(await cli.list('volume'), []);
+  });
+
+  // Source: ElastiCache's supported versions. Its Redis OSS 7.1 is compatible with Redis 7.0.
+  test('a new cache runs as Redis 7.0, and one that a later Redis wrote keeps that image and its data', async (t) => {
+    const cli = createCli(t);
+    await buildStandIn('redis', 'redis:7');
+    const cache = `  Cache: { Type: AWS::ElastiCache::CacheCluster, Properties: { Engine: redis, EngineVersion: '7.1',
+    CacheNodeType: cache.t4g.micro, NumCacheNodes: 1 } }`;
+    const host = { CACHE_HOST: '!GetAtt Cache.RedisEndpoint.Address' };
+    cli.write('web.yml', buildService(host, 'Essential: true', cache));
+    const deploy = async () => {
+      await succeed(cli, 'deploy web.yml --runtime docker --no-predict');
+      const all = await cli.containers();
+      return all.find(({ Labels }) => Labels['overcast-cfn.backing']?.startsWith('data-'))?.Image;
+    };
+    assert.equal(await deploy(), 'redis:7.0');
+    await runInTask(cli, 'redis-cli -h $CACHE_HOST SET n 42');
+    await succeed(cli, 'stop');
+    // Earlier releases ran `redis:7`, and saved no release.
+    const file = join(cli.folder, '.overcast-cfn', 'docker.json');
+    const omitRelease = (key: string, value: unknown) => (key === 'release' ? undefined : value);
+    writeFileSync(file, JSON.stringify(JSON.parse(readFileSync(file, 'utf8')), omitRelease));
+    assert.equal(await deploy(), 'redis:7');
+    assert.equal(await runInTask(cli, 'redis-cli -h $CACHE_HOST GET n'), '42');
   });
 
   test('a changed password takes effect without a new task, also if the user is unknown', async (t) => {

@@ -22,7 +22,8 @@ describe('check with the entries of containers', { concurrency: true }, () => {
     const { code, stdout } = await cli.run(CHECK);
     assert.equal(code, 5, stdout);
     assert.match(stdout, /ValueError: not a number/);
-    const [entry = '', indent = ''] = /^( *)containers:\n(\1 .*\n)+/m.exec(stdout) ?? [];
+    const [entry = '', indent = ''] =
+      /^( *)containers:\n(\1 .*\n)+/m.exec(stdout.replaceAll('# ', '')) ?? [];
     const preStart = `${indent}    preStart: { command: 'test $WORKERS = 4711 && touch /data/schema' }\n`;
     cli.write('overcast-cfn.yml', entry.replace('<test value>', '4711') + preStart);
 

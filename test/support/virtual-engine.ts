@@ -26,6 +26,8 @@ export interface Run {
   readonly exitCode?: number;
   /** Whether something that is missing on this machine explains the exit. */
   readonly isExcused?: boolean;
+  /** The last line that it prints. */
+  readonly error?: string;
 }
 
 /** The application of a task. */
@@ -40,6 +42,7 @@ export interface Container {
   exitAtMs: number;
   exitCode: number;
   readonly isExcused: boolean;
+  readonly error: string;
   isRemoved: boolean;
   /** The target group, once it has been checked. */
   group?: string;
@@ -78,7 +81,7 @@ export function createVirtualEngine(
     const toExit = (one: Container) => ({
       exitCode: one.exitCode,
       outOfMemory: false,
-      logTail: [`Error in ${one.image}`],
+      logTail: [one.error],
       ranMs: one.exitAtMs - one.startedAtMs,
       ...(one.isExcused && {
         onlyHere: { text: 'It lacks a host', hint: 'Add it.', isDoubt: true },
@@ -191,6 +194,7 @@ export function createVirtualEngine(
       exitsAfter = NEVER,
       exitCode = 1,
       isExcused = false,
+      error = `Error in ${image}`,
     } = plan(image, position);
     const after = (seconds: number) => clock.nowMs + seconds * 1_000;
     const container = {
@@ -203,6 +207,7 @@ export function createVirtualEngine(
       exitAtMs: after(exitsAfter),
       exitCode,
       isExcused,
+      error,
       isRemoved: false,
     };
     containers.push(container);

@@ -249,6 +249,12 @@ export {
 } from './time.ts';
 export { scaleTimeout } from './timeout-factor.ts';
 export type { UserErrorCode, UserErrorDetails } from './user-error.ts';
-export { computeEditDistance, isMisspelling, suggestName, UserError } from './user-error.ts';
+export {
+  computeEditDistance,
+  ignoreUserError,
+  isMisspelling,
+  suggestName,
+  UserError,
+} from './user-error.ts';
 export { type Note, type NoteKind, REMINDER_MS, reportWait, SILENT_WAIT_MS } from './waits.ts';
 export { reportWork, WORK_CHANNEL, type Work } from './work.ts';

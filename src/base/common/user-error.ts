@@ -114,3 +114,8 @@ export function computeEditDistance(a: string, b: string): number {
   }
   return row[b.length] ?? 0;
 }
+
+/** For a `catch` where bad input only means that there is no result. */
+export function ignoreUserError(error: unknown): undefined {
+  if (!(error instanceof UserError)) throw error;
+}

@@ -22,8 +22,11 @@ export function keepSoundVersions(world: World, root: Stack): readonly StackServ
     if (!state || !task || !isComplete) continue;
     const lacking = [
       ...(task.dependencies?.unavailable ?? []).map(({ name }) => name),
-      ...Object.values(task.local ?? {}).flatMap(({ addressSettings = [] }) =>
-        addressSettings.map(({ digest }) => digest),
+      ...Object.values(task.local ?? {}).flatMap(
+        ({ addressSettings = [], serverVariables, servers = [] }) => [
+          ...addressSettings.map(({ digest }) => digest),
+          ...(serverVariables ? servers.map(({ host }) => host) : []),
+        ],
       ),
     ];
     const version = {

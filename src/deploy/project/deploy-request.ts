@@ -51,7 +51,6 @@ export function toDeployRequest(project: Project, request: CheckRequest): Resolv
 
     ...(runtime === 'docker' && {
       localContainers: project.containers ?? {},
-      printsEntries: true,
       ...(project.local && { localSettings: project.local.settings }),
     }),
     ...(runtime === 'docker' && {

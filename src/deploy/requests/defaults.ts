@@ -10,6 +10,7 @@ import type {
 } from './operations.ts';
 import type { Purpose } from './purpose.ts';
 import type { DoctorRequest } from './queries.ts';
+import type { SetupProject } from './setup-project.ts';
 
 const COMMON = { stateDir: '.overcast-cfn', lockTimeoutMs: 60_000 };
 
@@ -64,8 +65,8 @@ export type ResolvedDeploy = WithDefaults<DeployRequest, typeof DEFAULTS.deploy>
   /** What the configuration gives containers. Set, even if empty, for a command that reads one. */
   readonly localContainers?: ContainerEntries;
   readonly localSettings?: LocalSettings | undefined;
-  /** Set if the result ends with no step, so that its findings print the entries of containers. */
-  readonly printsEntries?: true;
+  /** Set if `check` or `run` starts the containers of a project. */
+  readonly openSetup?: (() => SetupProject) | undefined;
   /** Set to compare the containers of an update with their source. */
   readonly agreements?: AgreementCheck;
 };

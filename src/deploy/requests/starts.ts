@@ -42,6 +42,8 @@ export interface ServiceStart {
   /** How its containers behaved, as a scenario describes it. */
   readonly images: Scenario['images'];
   readonly standIns: readonly TaskStandIn[];
+  /** The step with which a failed start gets further here. */
+  readonly advice?: string;
   /** The resources that give it values although they cannot be created. */
   readonly faultyInputs?: readonly string[];
   /** Set if the health check of one of its target groups is unknown. */

@@ -6,12 +6,11 @@ import {
 } from '../../base/common/index.ts';
 import { existsSync, join } from '../../base/host/index.ts';
 import { readContextSubnets } from '../../input/assembly/index.ts';
-import type { SetupHints } from '../../input/discovery/index.ts';
-import type { StackEntry } from '../../input/language/index.ts';
 import type { Scenario } from '../../input/scenario/index.ts';
 import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
 import type { StackSource } from '../../runtime/world/index.ts';
 import type { DeployRequest } from '../requests/index.ts';
+import type { SetupProject } from '../requests/setup-project.ts';
 import type { CdkSynthesis } from './cdk/synthesize.ts';
 import { addGivenImages, markUnusedImages } from './given-images.ts';
 import { addImageProfiles, describeUnusedDockerfiles } from './image-profiles.ts';
@@ -33,27 +32,18 @@ export interface ProjectInputs {
 }
 
 /** What a project gives a deployment in Docker. */
-export interface DockerProject {
+export interface DockerProject extends SetupProject {
   readonly containers: ContainerEntries;
   /** Reports the keys of `containers` that match no container of the result or of another template. */
   listUnusedEntries(result: ResultDocument): readonly FindingResult[];
   readonly local: LocalProject | undefined;
   /** Returns the target's stack after those that it depends on, each with the project's values. */
   listLinkedStacks(): Promise<readonly StackTarget[]>;
-  /** Includes those that nothing deploys. */
-  readonly templates: readonly (Pick<StackTarget['template'], 'file' | 'body'> & {
-    /** Set if a setting can name the stack. */
-    readonly stackName?: string;
-    listResources(): readonly StackEntry[];
-  })[];
   readonly directory: string;
-  /** The configuration, whether or not it exists. */
-  readonly configFile: string;
   /** The parameter values that the project's scripts and pipelines give the target. */
   readonly pipelineValues: { readonly [name: string]: unknown };
   /** The `images` entries of the configuration. */
   readonly listedImages: readonly { readonly image: string; readonly dockerfile: string }[];
-  readHints(): SetupHints;
   /** A project without a Dockerfile takes those of the repository around it. */
   addBuilds(
     stacks: readonly StackTarget[],

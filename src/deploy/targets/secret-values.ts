@@ -1,7 +1,10 @@
 import { isDistinctive, isObject, type JsonValue, UserError } from '../../base/common/index.ts';
 import { noteSecrets } from '../../base/host/index.ts';
-import type { SensitiveValues } from '../../runtime/backends/sensitive-values.ts';
+import type { SetupHints } from '../../input/discovery/index.ts';
+import { viewTemplate } from '../../input/language/index.ts';
+import type { ProjectEvidence, SensitiveValues } from '../../runtime/backends/sensitive-values.ts';
 import type { ResolvedDeploy } from '../requests/defaults.ts';
+import type { SetupProject } from '../requests/setup-project.ts';
 import { describeFileError, readData } from './read-text.ts';
 import type { StackTarget } from './targets.ts';
 
@@ -40,7 +43,7 @@ function createFileError(file: string, why: string): UserError {
 
 /** Returns what the containers of the stacks can read apart from their account. */
 export function collectSensitiveValues(
-  { secretsFile, localContainers, localSettings, printsEntries, invent }: ResolvedDeploy,
+  { secretsFile, localContainers, localSettings, openSetup, invent }: ResolvedDeploy,
   stacks: readonly StackTarget[],
 ): SensitiveValues {
   return {
@@ -50,7 +53,27 @@ export function collectSensitiveValues(
     lookedUp: Object.assign({}, ...stacks.map((one) => one.lookedUpParameters)),
     containers: localContainers,
     local: localSettings,
-    ...(printsEntries && { printsEntries }),
+    project: openSetup && toProjectEvidence(openSetup(), stacks),
     ...(invent && { invented: new Map() }),
+  };
+}
+
+/** A stack that was not opened can have the database, so a part of an app shows nothing. */
+export function toProjectEvidence(
+  project: SetupProject,
+  stacks: readonly StackTarget[],
+): ProjectEvidence | undefined {
+  if (project.isPartial) return undefined;
+  let hints: SetupHints | undefined;
+  return {
+    findScheme(variable) {
+      hints ??= project.readHints();
+      return hints.findScheme(variable);
+    },
+    listTypes: () =>
+      [
+        ...project.templates.flatMap(({ listResources }) => listResources()),
+        ...stacks.flatMap(({ template }) => viewTemplate(template).listResources('all')),
+      ].map(({ type }) => type),
   };
 }

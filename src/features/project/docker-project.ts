@@ -1,22 +1,21 @@
 // Gives a deployment in Docker the builds, test values and linked stacks that `check` has.
 
-import { CONFIG_FILES, UserError } from '../../base/common/index.ts';
+import { UserError } from '../../base/common/index.ts';
 import { isOutside, join, relative, resolve } from '../../base/host/index.ts';
 import { toLocalProject } from '../../deploy/project/local-project.ts';
-import { openTemplates, resolveProjectPath } from '../../deploy/project/open-templates.ts';
+import { openTemplates } from '../../deploy/project/open-templates.ts';
+import { toSetupProject } from '../../deploy/project/setup-project.ts';
 import { renameEntries } from '../../deploy/project/stack-labels.ts';
 import type { DockerProject } from '../../deploy/targets/open-app.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import {
   copiesFromAbove,
-  findConfigFile,
   findRepository,
   listDeployableDockerfiles,
   listProjectFiles,
   type ProjectImage,
   readSetupHints,
 } from '../../input/discovery/index.ts';
-import { viewTemplate } from '../../input/language/index.ts';
 import type { ContainerSettings } from '../../runtime/world/index.ts';
 import type { ProjectLocation } from './locate-project.ts';
 import { locateProject } from './locate-project.ts';
@@ -58,20 +57,8 @@ export function toDockerProject(request: ProjectRequest, found: ProjectTarget): 
         groups.find((group) => group.stacks.some((one) => one.stackName === name)) ?? {};
       return stacks.slice(0, stacks.findIndex((one) => one.stackName === name) + 1);
     },
-    templates: (project.candidates ?? []).map(({ stack, template }) => ({
-      file: resolveProjectPath(project, stack.template),
-      body: template.body,
-      listResources: () => viewTemplate(template).listResources('all'),
-      ...(project.linking?.inputs.some((one) => one.stack.template === stack.template) && {
-        stackName:
-          project.stacks.find((one) => one.template === stack.template)?.name ?? stack.name,
-      }),
-    })),
+    ...toSetupProject(project, found.loaded.files, request.config),
     directory: project.directory,
-    configFile:
-      request.config ??
-      findConfigFile(project.directory) ??
-      join(project.directory, CONFIG_FILES[0]),
     pipelineValues: found.stack?.parameters ?? {},
     listedImages: found.loaded.listsImages ? project.images : [],
     readHints() {

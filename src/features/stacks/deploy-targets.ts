@@ -15,6 +15,7 @@ import type { ResolvedDeploy } from '../../deploy/requests/defaults.ts';
 import type { Outcome } from '../../deploy/requests/index.ts';
 import { runsStage } from '../../deploy/requests/purpose.ts';
 import type { DockerProject, ProjectInputs } from '../../deploy/targets/open-app.ts';
+import { toProjectEvidence } from '../../deploy/targets/secret-values.ts';
 import type { StackTarget } from '../../deploy/targets/targets.ts';
 import type { TestResult } from '../../output/result/index.ts';
 import { isRealTime } from '../../runtime/backends/backends.ts';
@@ -116,7 +117,16 @@ export async function deployTargets(
   const unused = (listUnusedEntries?.(result) ?? []).filter(
     ({ code }) => !isSuppressed(code, request.ignore),
   );
-  const diagnosis = [...result.diagnosis, ...unused];
+  // The result of `check` joins several deployments, so each finding has its own step.
+  const advised =
+    request.openSetup &&
+    targets &&
+    result.verdict === 'undetermined' &&
+    !ended.interrupted &&
+    !runner.lost
+      ? await (await import('./setup/start-advice.ts')).adviseOnFindings(context, targets, result)
+      : result.diagnosis;
+  const diagnosis = [...advised, ...unused];
   const outcome = { ...ended, result: { ...result, diagnosis, ...(setup && { setup }) } };
   return needed?.conclude(outcome) ?? outcome;
 }
@@ -193,8 +203,7 @@ async function checkImages(
 ): Promise<readonly StackReport[]> {
   const isSupplied = ({ given, builds, image = '' }: ContainerPlan): boolean =>
     given !== undefined || builds.length > 0 || targets[0]?.imageIds?.[image] !== undefined;
-  const { base, fromAws, printsEntries } = context.request;
-  if (base !== undefined || fromAws || printsEntries || sources.every(isSupplied)) return [];
+  if (!isOwnDeployment(context.request) || sources.every(isSupplied)) return [];
   const { listMissingImages, reportMissingImages } = await import('./setup/missing-images.ts');
   missingImages.push(...(await listMissingImages(context, sources)));
   if (missingImages.length === 0) return [];
@@ -239,7 +248,13 @@ async function openProject(
     localContainers: containers,
     localSettings: project.local?.settings,
   } as const;
-  const known = { ...context.known, containers, local: request.localSettings };
+  const isPartial = given.stacks.length > 0;
+  const known = {
+    ...context.known,
+    containers,
+    local: request.localSettings,
+    project: toProjectEvidence({ ...project, isPartial }, targets),
+  };
   return {
     project,
     listUnusedEntries: project.listUnusedEntries,

@@ -11,6 +11,7 @@ import { applyPipelineDefinitions } from '../../deploy/containers/starts/pipelin
 import { findAbort } from '../../deploy/containers/starts/start-services.ts';
 import type { StackReport } from '../../deploy/documents/result-document.ts';
 import { createRunner, type OperationRunner } from '../../deploy/execution/run-operation.ts';
+import { getLiveStack } from '../../deploy/outcomes/stack-outcome.ts';
 import { traceFindings } from '../../deploy/pipeline/pipeline.ts';
 import type { DeployContext } from '../../deploy/planning/plan-stacks.ts';
 import {
@@ -23,11 +24,13 @@ import {
   type StartControl,
   type StartObstacle,
 } from '../../deploy/requests/index.ts';
+import { getStartFailure } from '../../deploy/requests/starts.ts';
 import type { LocalProject } from '../../deploy/targets/open-app.ts';
 import { collectSensitiveValues } from '../../deploy/targets/secret-values.ts';
 import { locateTargets } from '../../deploy/workspace/locate-stack.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
+import { selectBlamedStandIns } from '../../runtime/containers/index.ts';
 import { addLocalNeeds } from './absent-stacks.ts';
 import type { OpenedInputs } from './base-runs.ts';
 import { type ContinuedStacks, deployContinued } from './continued-stacks.ts';
@@ -118,6 +121,18 @@ async function startSelected(
     const traced = await traceFindings(reports, { targets, worlds: context.tx.worlds });
     return traced.flatMap((report) => report.findings);
   };
+  const advise = async (start: ServiceStart): Promise<string | undefined> => {
+    const failure = getStartFailure(start);
+    const own = requested.find(({ id }) => formatServiceId(id) === formatServiceId(start.service));
+    if (!failure || !own || failure.kind === 'build' || findAbort(runner)) return undefined;
+    const { adviseOnError, createStartAdviser } = await import('./setup/start-advice.ts');
+    if (selectBlamedStandIns(failure, start.standIns).length === 0)
+      return adviseOnError(failure.output);
+    const { world } = context.tx.session(context.defaultRuntime);
+    const stacks = complete.flatMap((outcome) => getLiveStack(outcome) ?? []);
+    const adviser = await createStartAdviser(context, targets, { world, stacks });
+    return adviser(({ service }) => service?.arn === own.service.arn, failure);
+  };
   const starts = new Map<string, ServiceStart>();
   for (const service of selected) {
     const obstacle = abort ?? explainAbsence(created, service);
@@ -129,7 +144,8 @@ async function startSelected(
     const { service } = start;
     const findings = await trace(service, start.findings);
     const doubts = await trace(service, start.doubts);
-    starts.set(formatServiceId(service), { ...start, findings, doubts });
+    const advice = await advise(start);
+    starts.set(formatServiceId(service), { ...start, findings, doubts, ...(advice && { advice }) });
   }
   const crashed = findAbort(runner) ? [] : reportEmulatorCrashes(context, builds);
   return { ...observed, crashed, starts: [...starts.values()] };

@@ -15,10 +15,18 @@ export interface SensitiveValues {
   readonly invented?: Map<string, InventedSecret>;
   /** The entries of the configuration. Undefined if the command reads none. */
   readonly containers?: ContainerEntries | undefined;
-  /** Set if findings print the entries that would help. */
-  readonly printsEntries?: true;
   /** Its other settings for containers. The file takes precedence over their secrets. */
   readonly local?: LocalSettings | undefined;
+  /** Undefined if the command reads no project, or only some stacks of an app. */
+  readonly project?: ProjectEvidence | undefined;
+}
+
+/** What the files of a project show about the servers of its containers. */
+export interface ProjectEvidence {
+  /** Returns the scheme of the URL that an example file gives a variable. */
+  findScheme(variable: string): string | undefined;
+  /** Lists the types of the resources of all its stacks. */
+  listTypes(): readonly string[];
 }
 
 /** The placeholder of a secret or SSM parameter. */

@@ -23,8 +23,15 @@ export {
   hasReleasedVolumes,
   listVolumes,
 } from './data/volumes.ts';
-export { describeInventedSecrets } from './invented-secrets.ts';
-export { isInventedInput, listInventedValues, traceSettings } from './invented-values.ts';
+export { listAbsentVariables } from './inputs/absent-variables.ts';
+export { isInventedInput } from './inputs/invented-values.ts';
+export {
+  type ContainerInput,
+  describeInputs,
+  listInputs,
+  listLacks,
+} from './inputs/list-inputs.ts';
+export { traceSettings } from './inputs/traced-settings.ts';
 export type { WarmingService, WarmUp } from './rehearsal.ts';
 export { createBackingServices, warmUpServices } from './services.ts';
 export { listUserPools, namesPool } from './sign-in/pools.ts';

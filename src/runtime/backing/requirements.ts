@@ -7,16 +7,10 @@ import {
 import { getIamSnapshot, listGrantedActions } from '../../aws/iam/index.ts';
 import type { ContainerDefinition, WorkloadSpec } from '../../aws/task-runtime/index.ts';
 import { EMULATED_SERVICES, type EnvironmentKey, extractName } from '../../base/common/index.ts';
-import type {
-  BackingService,
-  ContainerTask,
-  RequiredDependency,
-  UnavailableDependency,
-} from '../containers/index.ts';
+import type { BackingService, RequiredDependency } from '../containers/index.ts';
 import { createEcsContext } from '../world/index.ts';
 import type { BackingContext } from './context.ts';
-import { describeInventedSecrets } from './invented-secrets.ts';
-import { listInventedValues } from './invented-values.ts';
+import { listInputs, listLacks } from './inputs/list-inputs.ts';
 import { findAppRunnerRole, listConnections, revealVariables } from './workloads.ts';
 
 type Dependencies = Pick<BackingContext, 'world' | 'values'>;
@@ -38,29 +32,12 @@ export function createRequirementService(context: Dependencies): BackingService 
         ),
         ...listGrantedServices(context, ecs, spec),
       ];
-      const { assumed = [], unavailable = [] } = describeInventedSecrets(context, spec);
-      const invented = listInventedValues(context.world, task);
-      return {
-        required,
-        assumed,
-        unavailable: [...listWithheld(task), ...unavailable, ...invented],
-      };
+      const inputs = listInputs(context, task);
+      const assumed = inputs.flatMap((one) => one.assumed ?? []);
+      return { required, assumed, unavailable: listLacks(inputs) };
     },
     listNeeded: () => [],
   };
-}
-
-function listWithheld({ local = {} }: ContainerTask): readonly UnavailableDependency[] {
-  return Object.entries(local).flatMap(([container, { withheld = [] }]) =>
-    withheld.map((name) => ({
-      container,
-      name: name.includes(' ') ? name : `the value of ${name}`,
-      isWithheld: true,
-      reason: 'it is withheld, because it could reach a live system',
-      hint: 'Give it a test value in overcast-cfn.yml or with --secrets-file.',
-      placeholder: { kind: 'value', ...(!name.includes(' ') && { variable: name }) },
-    })),
-  );
 }
 
 /** A connection that also fails on AWS is the template's fault, whatever runs locally. */

@@ -55,6 +55,12 @@ export {
   type TaskAdditions,
   type TaskBacking,
 } from './backing/service.ts';
+export type { ContainerFailure } from './blame.ts';
+export {
+  listNamedStandIns,
+  listUsedStandIns,
+  selectBlamedStandIns,
+} from './blame.ts';
 export type {
   ByteSink,
   ConfiguredTask,
@@ -74,12 +80,11 @@ export {
   endsWithUnreachableHost,
   missesWithheld,
   namesEmptyVariable,
-  omitCodeFault,
   showsProgramFault,
 } from './crash-evidence.ts';
 export { type ContainerDriver, createContainerDriver } from './driver.ts';
+export { MIGRATION_HINT, namesDatabase } from './empty-databases.ts';
 export type { ContainerEngine, ContainerProbes, TargetAccess } from './engine.ts';
-export { type ConfigEntry, formatEntries } from './format-entry.ts';
 export {
   completeHostPort,
   describePortInUse,
@@ -141,15 +146,6 @@ export {
   type UnavailableDependency,
 } from './state.ts';
 export type { CommandStreams } from './streams.ts';
-export {
-  describeUncheckedStart,
-  findPrintedKey,
-  listNamedStandIns,
-  listUsedStandIns,
-  selectBlamedStandIns,
-  suggestImage,
-  suggestMigration,
-} from './suggest-entry.ts';
 export { findPublishedAddress } from './target-checks.ts';
 export { addHostnameVariable, listHostnameAssumptions, toPrivateDnsName } from './task-address.ts';
 export { getTaskPlatform, selectImage } from './task-plan.ts';

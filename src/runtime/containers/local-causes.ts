@@ -3,17 +3,23 @@ import { quoteError } from '../../base/common/index.ts';
 import { listUnsetVariables, showsSymptom } from '../../base/messages/index.ts';
 import { findRejectedSetting } from './address-settings.ts';
 import { findServerLimit } from './backing/server-limits.ts';
-import { explainsOutput, isQuoted, missesWithheld, namesEmptyVariable } from './crash-evidence.ts';
-import { describeEmptyDatabase, listEmptyDatabases, namesMigration } from './empty-databases.ts';
+import { listUsedStandIns } from './blame.ts';
+import {
+  explainsOutput,
+  isQuoted,
+  missesWithheld,
+  namesEmptyVariable,
+  showsProgramFault,
+} from './crash-evidence.ts';
+import {
+  describeEmptyDatabase,
+  listEmptyDatabases,
+  MIGRATION_HINT,
+  namesDatabase,
+  namesMigration,
+} from './empty-databases.ts';
 import { toStandIns } from './stand-ins.ts';
 import type { ContainerExit, ContainerTask, UnavailableDependency } from './state.ts';
-import {
-  findPrintedKey,
-  listUsedStandIns,
-  suggestEntry,
-  suggestMigration,
-} from './suggest-entry.ts';
-import { suggestServer } from './suggest-server.ts';
 import { findAddressRangeProblem } from './tasks/address-range.ts';
 import { findSurroundingsProblem } from './tasks/surroundings.ts';
 
@@ -38,7 +44,6 @@ export function findMissingDependency(
     spec,
     local,
     owner,
-    isProbed,
   }: Pick<ContainerTask, 'dependencies'> & Partial<ContainerTask>,
   hasExited = false,
   unshown?: Wording,
@@ -83,25 +88,19 @@ export function findMissingDependency(
   const also =
     others.length === 0 ? '' : `. It also lacks ${others.slice(0, NAMES_SHOWN).join(', ')}${more}`;
   const isShown = isNamed(first) > 0 || first.symptom !== undefined;
-  const key = findPrintedKey({ ...(local && { local }), ...(isProbed && { isProbed }) }, container);
   const standIns = definition ? toStandIns([first, ...rest], definition) : [];
-  const entry = key && suggestEntry(key, standIns, logTail);
-  const server = suggestServer(key, standIns, logTail);
   const isUnexplained =
     !isShown && isMadeUp(first) && listUsedStandIns(quoteError(logTail), standIns).length === 0;
   const madeUp = [...new Set([first, ...rest].map((one) => one.placeholder?.variable ?? one.name))];
   return {
     text: `Container ${container} depends on ${first.name}, which is not available locally: ${first.reason}${also}`,
-    hint:
-      server ??
-      [!isShown && 'The output does not show whether that is the cause.', first.hint, entry]
-        .filter(Boolean)
-        .join(' '),
-    ...(isUnexplained &&
-      !server && {
-        text: `The cause is unknown. The output names none of the values that container ${container} gets only here: ${madeUp.join(', ')}`,
-        hint: ['Correct what the output names.', entry].filter(Boolean).join(' '),
-      }),
+    hint: isShown
+      ? first.hint
+      : `The output does not show whether that is the cause. ${first.hint}`,
+    ...(isUnexplained && {
+      text: `The cause is unknown. The output names none of the values that container ${container} gets only here: ${madeUp.join(', ')}`,
+      hint: 'Correct what the output names.',
+    }),
     ...(!isShown && unshown),
     isDoubt: true,
     ...([first, ...rest].some((one) => one.explainsAnyCheck) && { explainsAnyCheck: true }),
@@ -130,6 +129,7 @@ export function findLocalCause(
     findRejectedSetting(container, exit, task) ??
     findEmptyDatabase(container, exit, task) ??
     findMissingDependency(container, exit, task, hasExited, unshown) ??
+    findAddedServer(container, exit, task) ??
     findUnansweredCall(container, exit, task) ??
     findSurroundingsProblem(task, container, exit) ??
     findAddressRangeProblem(task, container, exit.logTail)
@@ -162,14 +162,37 @@ function findEmptyDatabase(
   task: ContainerTask,
 ): LocalProblem | undefined {
   const key = task.local?.[container]?.key;
-  if (key === undefined || listEmptyDatabases(task).length === 0) return undefined;
+  const empty = listEmptyDatabases(task);
+  if (key === undefined || empty.length === 0) return undefined;
+  // The previous version has run with the test server as it is.
+  if (empty.every((host) => task.owner.tolerated?.includes(host))) return undefined;
   if (!quoteError(logTail).some((line) => showsSymptom(line, 'missing-table'))) return undefined;
   // A migration is what fills the database. A probed start is compared with its base instead.
   const { essential, command } = task.spec.containers.find(({ name }) => name === container) ?? {};
   if (!task.isProbed && !essential && namesMigration(container, command)) return undefined;
   return {
     text: describeEmptyDatabase(container),
-    hint: suggestMigration(findPrintedKey(task, container)),
+    hint: MIGRATION_HINT,
+    isDoubt: true,
+  };
+}
+
+/** Nobody has stated that an empty server will do. It also lacks users, extensions and TLS. */
+function findAddedServer(
+  container: string,
+  { logTail, outOfMemory }: ContainerExit,
+  { local, owner }: ContainerTask,
+): LocalProblem | undefined {
+  const { serverVariables = [], servers = [] } = local?.[container] ?? {};
+  const isTolerated = servers.every(({ host }) => owner.tolerated?.includes(host));
+  if (serverVariables.length === 0 || isTolerated || outOfMemory) return undefined;
+  const names = [...serverVariables, ...servers.map(({ host }) => host)];
+  const isNamed = quoteError(logTail).some((line) => names.some((name) => line.includes(name)));
+  if (showsProgramFault(logTail, true) || !(isNamed || namesDatabase(quoteError(logTail))))
+    return undefined;
+  return {
+    text: `Container ${container} has an empty test server in ${serverVariables.join(', ')}, which can lack what its error asks for`,
+    hint: 'Prepare the server with preStart in overcast-cfn.yml, or pass the address of another with --secrets-file.',
     isDoubt: true,
   };
 }

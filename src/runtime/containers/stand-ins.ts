@@ -24,11 +24,10 @@ export function recordStandIns(state: ContainerRuntimeState, task: ContainerTask
   const databases = listEmptyDatabases(task);
   const all = spec.containers.flatMap((definition) => {
     const { name: container } = definition;
-    const entryKey = local?.[container]?.key ?? container;
     return [
       ...toStandIns(dependencies.unavailable, definition),
       ...databases.map((name) => ({ kind: 'database', name, container }) as const),
-    ].map((one) => ({ ...one, ...(entryKey !== container && { entryKey }) }));
+    ];
   });
   state.standIns = { ...state.standIns, [spec.owner]: all };
   const omitted = Object.entries(local ?? {}).flatMap(
@@ -47,13 +46,9 @@ export function toStandIns(
   { name: container, environment, secrets }: ContainerDefinition,
 ): readonly TaskStandIn[] {
   const own = dependencies.filter((one) => (one.container ?? container) === container);
-  const withheld = own.flatMap((one) => (one.isWithheld && one.placeholder?.variable) || []);
   return own.flatMap((dependency): readonly TaskStandIn[] => {
     const { name, placeholder, setsVariables, emptyVariables } = dependency;
-    const containerVariables = [
-      ...new Set([...[...environment, ...secrets].map((one) => one.name), ...withheld]),
-    ];
-    const common = { name, container, dependency, containerVariables };
+    const common = { name, container, dependency };
     if (emptyVariables) return [{ ...common, kind: 'value' }];
     if (placeholder !== undefined) return [{ ...common, ...placeholder }];
     const kind = setsVariables ? 'value' : 'service';

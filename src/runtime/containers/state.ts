@@ -353,6 +353,8 @@ export interface LocalContainer {
   /** The key of its entry, or the one that a new entry needs. */
   readonly key: string;
   readonly testVariables: readonly string[];
+  /** Those of them that lead to a test server which the configuration has not asked for. */
+  readonly serverVariables?: readonly string[];
   readonly addressSettings?: readonly AddressSetting[];
   /** The variables of its environment files that could reach a live system. */
   readonly omittedVariables?: readonly string[];
@@ -360,7 +362,7 @@ export interface LocalContainer {
   readonly withheld?: readonly string[];
   /** The variables with a vendor's live key that release 0.12.0 gave it. */
   readonly liveKeys?: readonly string[];
-  /** Set if a finding prints the entry that would help. `deploy` ends with one block instead. */
+  /** Written by release 0.12.0, and no longer read. */
   readonly printsEntries?: true;
   readonly preStart?: PreStartCommand;
   /** Where the configuration has it, as `<file>:<line>`. */
@@ -398,9 +400,8 @@ export interface TaskStandIn {
   readonly variable?: string;
   /** The text of a placeholder. */
   readonly value?: string;
-  /** The key of the container's entry in the configuration, if that is not its name. */
+  /** Both were written by release 0.12.0, and are no longer read. */
   readonly entryKey?: string;
-  /** The names of all variables of its container. */
   readonly containerVariables?: readonly string[];
   /** Decides which failures it can explain. */
   readonly dependency?: UnavailableDependency;

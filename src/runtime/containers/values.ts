@@ -23,6 +23,8 @@ export interface SecretResolver {
   mask?(text: string, masksAll?: boolean): string;
   /** Lists the values of `--secrets-file` and of NoEcho parameters that the command has. */
   listGiven?(): readonly string[];
+  /** Whether an option or the configuration supplies a secret, in place of the stacks. */
+  isGiven?(owner: WorkloadOwner, valueFrom: string): boolean;
   /** The names and ARNs that `--secrets-file` has. */
   readonly givenKeys?: readonly string[];
   /** Lists the secrets and SSM parameters outside the stacks that are taken to exist. */

@@ -1,7 +1,7 @@
 // Names the one option or entry with which an unchecked start gets further.
 
 import { getStartFailure } from '../../../deploy/requests/index.ts';
-import { describeUncheckedStart, showsProgramFault } from '../../../runtime/containers/index.ts';
+import { showsProgramFault } from '../../../runtime/containers/index.ts';
 import type { TriedService } from '../simulate/starts/checked-service.ts';
 
 export function suggestStartRemedy({ start, judgment, affected }: TriedService): string {
@@ -19,10 +19,9 @@ export function suggestStartRemedy({ start, judgment, affected }: TriedService):
   if (obstacle?.kind === 'absent')
     return 'Add the stack that defines its task, or list the file under taskDefinitions in overcast-cfn.yml.';
   const local = obstacle && findings.find(({ severity }) => severity !== 'note')?.hint;
-  const standIns = judgment.kind === 'stand-in' ? judgment.standIns : start.standIns;
   return (
     local ??
-    (failure && describeUncheckedStart(failure, standIns)) ??
+    start.advice ??
     (showsProgramFault(failure?.output ?? [], true) ? undefined : doubts[0]?.hint) ??
     [
       'Nothing that differs here explains the failure, so it can occur on AWS too.',

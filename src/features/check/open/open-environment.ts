@@ -5,6 +5,7 @@ import { validateWarningOptions } from '../../../deploy/pipeline/warning-policy.
 import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
 import { openTemplates } from '../../../deploy/project/open-templates.ts';
 import { validateConfiguredServices } from '../../../deploy/project/pipeline-definitions.ts';
+import { toCheckedSetup } from '../../../deploy/project/setup-project.ts';
 import type { StackGroup } from '../../../deploy/project/stack-groups.ts';
 import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import { findUnknownScenarioNames } from '../../../deploy/seeding/unknown-names.ts';
@@ -167,7 +168,13 @@ export async function openEnvironment(command: Command, scope?: Scope): Promise<
     command,
     scope,
     project,
-    shared: imports ? { ...shared, importExistingResources: true } : shared,
+    shared: {
+      ...shared,
+      ...(imports && { importExistingResources: true }),
+      ...(shared.runtime === 'docker' && {
+        openSetup: () => toCheckedSetup(project, loaded.files, request.config, opened.groups),
+      }),
+    },
     subjects: groups.flatMap((group) => listSubjects(group, project)),
     mode: selectMode(base, facts && (supplied?.scenario ?? scenario)),
     scenario: supplied?.scenario ?? scenario,

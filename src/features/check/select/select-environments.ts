@@ -1,6 +1,6 @@
 // Decides which environments a command checks besides its first, and checks them.
 
-import { quoteShellWord, UserError } from '../../../base/common/index.ts';
+import { ignoreUserError, quoteShellWord, UserError } from '../../../base/common/index.ts';
 import { join } from '../../../base/host/index.ts';
 import { type LoadedProject, loadEnvironment } from '../../../deploy/project/load-project.ts';
 import { reportUnusable } from '../../../deploy/project/open-templates.ts';
@@ -252,10 +252,6 @@ async function listStackInputs(
   const before =
     base && (await describeInputs(base, { ...request, dockerfiles }).catch(ignoreUserError));
   return [...inputs].map(([name, next]) => ({ name, next, old: before?.get(name) }));
-}
-
-function ignoreUserError(error: unknown): undefined {
-  if (!(error instanceof UserError)) throw error;
 }
 
 /** Unusable settings concern only their environment, and a change only if it caused them. */

@@ -4,6 +4,7 @@ import { COMMAND_SUFFIX, EcsException, RUN_SUFFIX } from '../../../aws/ecs/index
 import {
   filterObjects,
   getMember,
+  ignoreUserError,
   omitUndefined,
   toEnvironmentKey,
   toObject,
@@ -112,12 +113,20 @@ async function restoreValues(
 ): Promise<SensitiveValues> {
   const root = world.engine.stacks[stack.rootId ?? stack.stackId] ?? stack;
   const { entriesSource, entriesDigest, usesProject } = getContainerSettings(world, root);
+  const invent = hadPlaceholders(tx, root);
   const project =
     entriesDigest === undefined ? undefined : entriesSource && (await readEntries(entriesSource));
+  // The task must get the test servers of the services, which need no entry.
+  const setup =
+    project ??
+    (invent && usesProject && entriesSource
+      ? await readEntries(entriesSource).catch(ignoreUserError)
+      : undefined);
   const request: ResolvedDeploy = {
     ...DEFAULTS.deploy,
     target: '',
-    invent: hadPlaceholders(tx, root),
+    invent,
+    openSetup: setup && (() => setup),
     // Without entries, a task gets no environment files either.
     ...omitUndefined({ secretsFile, localContainers: project?.containers ?? (usesProject && {}) }),
     localSettings: project?.local?.settings,

@@ -8,6 +8,7 @@ import {
   type TestServer,
 } from '../../../base/common/index.ts';
 import { join, relative } from '../../../base/host/index.ts';
+import type { DockerProject } from '../../../deploy/targets/open-app.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { findContainerKey } from '../../../input/images/index.ts';
 import {
@@ -36,7 +37,7 @@ interface EmptyArgument {
 export function listArgumentObstacles(
   world: World,
   targets: readonly StackTarget[],
-  facts: SetupFacts,
+  facts: SetupFacts & { readonly project: DockerProject },
 ): readonly Obstacle[] {
   const empty = listEmptyArguments(world, targets, facts);
   const builds: NonNullable<StackTarget['projectBuilds']> = Object.assign(
@@ -90,7 +91,7 @@ export function listArgumentObstacles(
 function listEmptyArguments(
   { docker }: World,
   targets: readonly StackTarget[],
-  facts: SetupFacts,
+  facts: SetupFacts & { readonly project: DockerProject },
 ): readonly EmptyArgument[] {
   const standIns = Object.values(docker).flatMap((state) =>
     Object.values(state.standIns ?? {}).flat(),

@@ -11,15 +11,10 @@ import {
   listStackServices,
   type StackService,
 } from '../../../deploy/outcomes/stack-services.ts';
-import { configureTask } from '../../../runtime/backends/containers/configure-task.ts';
-import { withholdLiveValues } from '../../../runtime/backends/containers/live-values.ts';
+import { supplyInputs } from '../../../runtime/backends/containers/supply-inputs.ts';
 import { createValueSource } from '../../../runtime/backends/containers/values.ts';
 import type { SensitiveValues } from '../../../runtime/backends/sensitive-values.ts';
-import {
-  describeInventedSecrets,
-  listInventedValues,
-  revealVariables,
-} from '../../../runtime/backing/index.ts';
+import { listInputs, listLacks, revealVariables } from '../../../runtime/backing/index.ts';
 import {
   type ContainerTask,
   type TaskStandIn,
@@ -57,20 +52,21 @@ export function listSetupContainers(
   others: readonly World[],
   known: SensitiveValues,
 ): readonly SetupContainer[] {
-  const { hidden, secrets, containers: entries = {} } = known;
   const values = createValueSource([world, ...others], { ...known, invented: new Map() });
-  const real = createValueSource([world, ...others], { hidden, secrets });
+  const context = {
+    world,
+    worlds: others,
+    known: { ...known, containers: known.containers ?? {} },
+  };
   const all = roots
     .flatMap((root) => listWorkloads(world, root))
     .flatMap(({ spec: declared, ...owner }) => {
       const options = { stackName: owner.stack.stackName, publish: '', images: {} };
-      const configuration = { world, entries, values: real, settings: known.local };
-      const task = withholdLiveValues(
-        { worlds: [world, ...others], known },
-        configureTask(configuration, declared, options),
+      const { spec, local = {} } = supplyInputs(context, declared, options);
+      const task = { spec, local };
+      const invented = listLacks(listInputs({ world, values }, task)).filter(
+        ({ isWithheld }) => !isWithheld,
       );
-      const { unavailable = [] } = describeInventedSecrets({ values }, task.spec);
-      const invented = [...unavailable, ...listInventedValues(world, task)];
       return task.spec.containers.map((configured) => {
         const { name: container } = configured;
         const { omittedVariables = [], withheld = [] } = task.local[container] ?? {};

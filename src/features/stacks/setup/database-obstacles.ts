@@ -16,7 +16,6 @@ import {
   parseValueFrom,
 } from '../../../runtime/backends/containers/secret-reference.ts';
 import {
-  type ConfigEntry,
   chooseServer,
   formatServerValue,
   isAddressVariable,
@@ -26,6 +25,7 @@ import {
 } from '../../../runtime/containers/index.ts';
 import { createEcsContext } from '../../../runtime/world/index.ts';
 import type { SetupContainer } from './containers.ts';
+import type { ConfigEntry } from './format-entry.ts';
 import { type Obstacle, type SetupFacts, selectOutput } from './obstacle.ts';
 import { listProjectDatabases, type ProjectDatabase } from './project-databases.ts';
 

@@ -7,12 +7,12 @@ import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import type { ResultDocument } from '../../../output/result/index.ts';
 import { maskContainerOutput } from '../../../runtime/backends/containers/saved-output.ts';
 import {
-  type ConfigEntry,
   digestSetting,
   findRejectedAddress,
   listNamedStandIns,
   nameAddressSettings,
 } from '../../../runtime/containers/index.ts';
+import type { ConfigEntry } from './format-entry.ts';
 import { listEndedContainers, type Obstacle, type SetupFacts, selectOutput } from './obstacle.ts';
 
 const ERROR_LENGTH_MAX = 120;

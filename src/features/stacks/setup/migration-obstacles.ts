@@ -5,9 +5,9 @@ import { maskOutput, quoteShellWord } from '../../../base/common/index.ts';
 import { showsSymptom } from '../../../base/messages/index.ts';
 import { mayRunTask } from '../../../deploy/handlers/stated-runs.ts';
 import { isMigration } from '../../../input/discovery/index.ts';
-import type { ConfigEntry } from '../../../runtime/containers/index.ts';
 import { type SetupContainer, toServiceKey } from './containers.ts';
 import { usesDatabase } from './database-obstacles.ts';
+import type { ConfigEntry } from './format-entry.ts';
 import { nameResource, type Obstacle, type SetupFacts, selectOutput } from './obstacle.ts';
 
 const COMMAND_LENGTH_MAX = 120;

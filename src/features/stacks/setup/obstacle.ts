@@ -2,12 +2,13 @@
 
 import { quoteError } from '../../../base/common/index.ts';
 import type { Stack } from '../../../cloudformation/engine/index.ts';
-import type { DockerProject } from '../../../deploy/targets/open-app.ts';
+import type { SetupProject } from '../../../deploy/requests/setup-project.ts';
 import type { SetupHints } from '../../../input/discovery/index.ts';
 import type { SensitiveValues } from '../../../runtime/backends/sensitive-values.ts';
-import type { ConfigEntry, MissingValue } from '../../../runtime/containers/index.ts';
+import type { MissingValue } from '../../../runtime/containers/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
 import type { SetupContainer } from './containers.ts';
+import type { ConfigEntry } from './format-entry.ts';
 import type { ImageInspector } from './image-contents.ts';
 
 /** Something that keeps the application from working here, and what removes it. */
@@ -26,7 +27,7 @@ export interface SetupFacts {
   /** The root stacks of the command. */
   readonly stacks: readonly Stack[];
   readonly containers: readonly SetupContainer[];
-  readonly project: DockerProject;
+  readonly project: SetupProject;
   readonly hints: SetupHints;
   readonly inspectImage?: ImageInspector;
   /** Set if the command has selected some stacks of an app. */

@@ -1,6 +1,6 @@
 // Proposes the settings that a failed task of `run` lacks.
 
-import { assertDefined, UserError } from '../../../base/common/index.ts';
+import { assertDefined, ignoreUserError } from '../../../base/common/index.ts';
 import { formatStateCommand, relative, resolve } from '../../../base/host/index.ts';
 import { showsSymptom } from '../../../base/messages/index.ts';
 import type { OneOffTask } from '../../../deploy/handlers/one-off-tasks.ts';
@@ -91,7 +91,3 @@ export async function proposeRunSetup({
 }
 
 /** The exit code of the task matters more than a configuration that has since become invalid. */
-function ignoreUserError(error: unknown): undefined {
-  if (error instanceof UserError) return undefined;
-  throw error;
-}

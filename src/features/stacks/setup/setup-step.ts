@@ -12,6 +12,7 @@ import { findActiveService } from '../../../deploy/outcomes/stack-services.ts';
 import { extendCommand, rewriteCommand } from '../../../deploy/pipeline/next-step.ts';
 import { canWaive } from '../../../deploy/pipeline/policy/first-creation.ts';
 import { type DeployContext, findSavedSettings } from '../../../deploy/planning/plan-stacks.ts';
+import type { SetupProject } from '../../../deploy/requests/setup-project.ts';
 import type { DockerProject } from '../../../deploy/targets/open-app.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import { getDeclarations } from '../../../deploy/workspace/stored-parameters.ts';
@@ -23,7 +24,7 @@ import {
   type SetupStep,
   type TestResult,
 } from '../../../output/result/index.ts';
-import { formatEntries, showsProgramFault } from '../../../runtime/containers/index.ts';
+import { showsProgramFault } from '../../../runtime/containers/index.ts';
 import { getStackSettings, type World } from '../../../runtime/world/index.ts';
 import { listAddressObstacles } from './address-obstacles.ts';
 import { listArgumentObstacles } from './argument-obstacles.ts';
@@ -38,6 +39,7 @@ import {
   markTried,
   rememberFailures,
 } from './failed-settings.ts';
+import { formatEntries } from './format-entry.ts';
 import { createImageInspector } from './image-contents.ts';
 import { findMigrationObstacle } from './migration-obstacles.ts';
 import type { MissingImage } from './missing-images.ts';
@@ -208,7 +210,7 @@ export function listApplicationObstacles(
 }
 
 export function toSetupStep(
-  { configFile: file }: DockerProject,
+  { configFile: file }: SetupProject,
   all: readonly Obstacle[],
   formatCommand: (options: readonly string[]) => string | undefined,
 ): SetupStep | undefined {

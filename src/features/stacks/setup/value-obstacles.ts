@@ -4,14 +4,11 @@ import { isFailedRequest, listUnsetVariables } from '../../../base/messages/inde
 import type { Stack } from '../../../cloudformation/engine/index.ts';
 import { listSignIns } from '../../../deploy/outcomes/local-sign-in.ts';
 import { listUserPools, namesPool } from '../../../runtime/backing/index.ts';
-import {
-  type ConfigEntry,
-  listNamedStandIns,
-  readServerVariable,
-} from '../../../runtime/containers/index.ts';
+import { listNamedStandIns, readServerVariable } from '../../../runtime/containers/index.ts';
 import { classifyVariable } from '../../../runtime/variables/index.ts';
 import type { World } from '../../../runtime/world/index.ts';
 import type { SetupContainer } from './containers.ts';
+import type { ConfigEntry } from './format-entry.ts';
 import { type Obstacle, type SetupFacts, selectOutput } from './obstacle.ts';
 
 const OUTSIDE_POOL = 'a Cognito user pool outside the stacks';

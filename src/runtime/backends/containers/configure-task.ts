@@ -37,14 +37,15 @@ export interface TaskConfiguration {
   /** Must not invent secrets. */
   readonly values: SecretResolver;
   readonly settings?: LocalSettings | undefined;
-  readonly printsEntries?: true | undefined;
+  /** What is added to the entries of each container, by its name. */
+  readonly additions?: ContainerEntries;
   readonly listGiven?: GivenVariableReader;
   /** Receives the names of the variables that get a test value, and of those that do not. */
   note?(text: string): void;
 }
 
 export function configureTask(
-  { world, entries, values, settings, printsEntries, listGiven, note }: TaskConfiguration,
+  { world, entries, values, settings, additions = {}, listGiven, note }: TaskConfiguration,
   spec: WorkloadSpec,
   owner: ContainerStackOptions,
 ): ConfiguredTask {
@@ -65,9 +66,11 @@ export function configureTask(
     const { name } = definition;
     const keys = listContainerKeys({ ...place, container: name });
     const found = keys.filter((key) => Object.hasOwn(entries, key));
-    const entry = found
+    const configured = found
       .map((key) => entries[key])
       .reduce<ContainerEntry>(mergeContainerEntries, {});
+    const added = Object.hasOwn(additions, name) ? additions[name] : undefined;
+    const entry = mergeContainerEntries(configured, added);
     const preStartLine = found.flatMap((key) => settings?.preStartLines[key] ?? []).at(-1);
     const standIn = isOwn(definition) ? undefined : entry.image;
     const given = listGiven?.(spec, definition, entry) ?? [];
@@ -79,7 +82,16 @@ export function configureTask(
       Object.entries(entry.environment ?? {}).filter(([variable]) => !given.includes(variable)),
     );
     const { used, ...variables } = setTestValues(definition, { environment }, failsOnAws);
-    const sentences = describeValues(name, { environment }, used);
+    const serverVariables = used.filter((one) => Object.hasOwn(added?.environment ?? {}, one));
+    const own = Object.entries(environment).filter(([one]) => !serverVariables.includes(one));
+    const sentences = [
+      ...describeValues(
+        name,
+        own.map(([one]) => one),
+        used,
+      ),
+      ...(serverVariables[0] ? [describeAddedServer(name, serverVariables)] : []),
+    ];
     for (const text of sentences) note?.(text);
     const { omitted, ...loaded } = addFileVariables({ world, values }, spec, {
       ...definition,
@@ -88,16 +100,16 @@ export function configureTask(
     const written = found.flatMap((key) =>
       used.map((variable) => ({ key, variable, value: entries[key]?.environment?.[variable] })),
     );
-    const addressSettings = listAddressSettings(loaded, entry, written, settings?.secrets);
+    const addressSettings = listAddressSettings(loaded, configured, written, settings?.secrets);
     return {
       definition: loaded,
       // The most specific entry decides, so a suggestion must extend that one.
       local: {
         key: found.at(-1) ?? name,
         testVariables: used,
+        ...(serverVariables.length > 0 && { serverVariables }),
         ...(addressSettings.length > 0 && { addressSettings }),
         ...(omitted.length > 0 && { omittedVariables: omitted }),
-        ...(printsEntries && { printsEntries }),
         ...(entry.preStart && { preStart: entry.preStart }),
         ...(preStartLine && { preStartLine }),
         ...(standIn && { image: standIn }),
@@ -221,12 +233,13 @@ function addFileVariables(
   };
 }
 
-function describeValues(
-  name: string,
-  { environment = {} }: ContainerEntry,
-  used: readonly string[],
-) {
-  const unused = Object.keys(environment).filter((variable) => !used.includes(variable));
+function describeAddedServer(name: string, variables: readonly string[]): string {
+  return `Container ${name} gets an empty test server in ${variables.join(', ')}, because no stack has its database or cache (to turn that off, give it servers: [])`;
+}
+
+function describeValues(name: string, wanted: readonly string[], set: readonly string[]) {
+  const used = set.filter((variable) => wanted.includes(variable));
+  const unused = wanted.filter((variable) => !used.includes(variable));
   return [
     used.length > 0 &&
       `Container ${name} gets test values for ${used.join(', ')}, so the real ones are not checked`,

@@ -5,11 +5,13 @@ import {
   assertDefined,
   type EnvironmentKey,
   getNextWakeMs,
+  type NoteKind,
   reportWait,
   type ServiceArn,
   type TaskId,
   UserError,
 } from '../../../base/common/index.ts';
+import { describeInputs } from '../../backing/index.ts';
 import {
   type ContainerDriver,
   type ContainerRuntimeState,
@@ -30,10 +32,8 @@ import { digestPreStartTasks } from '../../loop/pre-start-tasks.ts';
 import { selectTaskImages } from '../../loop/task-images.ts';
 import { bindToWorld, createLoadBalancerContext, type World } from '../../world/index.ts';
 import type { ConnectOptions, RuntimeConnection } from '../backend.ts';
-import { configureTask, type TaskConfiguration } from './configure-task.ts';
-import { createGivenVariableReader } from './given-values.ts';
-import { withholdLiveValues } from './live-values.ts';
 import { noteContainerSecrets } from './saved-output.ts';
+import { supplyInputs } from './supply-inputs.ts';
 import { createTaskObserver } from './task-observer.ts';
 import { digestGivenSecrets, digestStackSecrets } from './task-secrets.ts';
 import { createValueSource } from './values.ts';
@@ -110,25 +110,20 @@ export async function resumeWorld(
 }
 
 function createTaskConfigurer({ world, worlds, known, progress }: ConnectOptions): TaskConfigurer {
-  const { hidden, secrets, containers: entries } = known;
   const noted = new Set<string>();
-  const configuration: TaskConfiguration | undefined = entries && {
-    world,
-    entries,
-    values: createValueSource([world, ...worlds], { hidden, secrets }),
-    settings: known.local,
-    printsEntries: known.printsEntries,
-    listGiven: createGivenVariableReader(world, worlds, known),
-    note(text) {
-      if (!noted.has(text)) progress.note?.(text, 'setting');
-      noted.add(text);
-    },
+  const note = (text: string, kind: NoteKind = 'setting'): void => {
+    if (!noted.has(text)) progress.note?.(text, kind);
+    noted.add(text);
   };
   return (spec, owner) => {
-    const task: ReturnType<TaskConfigurer> = withholdLiveValues(
-      { worlds: [world, ...worlds], known },
-      configuration ? configureTask(configuration, spec, owner) : { spec },
-    );
+    const task = supplyInputs({ world, worlds, known, note }, spec, owner);
+    const invented = known.invented && new Map(known.invented);
+    const values = createValueSource([world, ...worlds], {
+      ...known,
+      ...(invented && { invented }),
+    });
+    for (const line of progress.note ? describeInputs({ world, values }, task) : [])
+      note(line, 'detail');
     // The result names only the variables of services.
     for (const [name, { withheld }] of spec.owner === null ? Object.entries(task.local ?? {}) : [])
       if (withheld)

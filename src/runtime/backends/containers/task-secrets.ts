@@ -31,7 +31,10 @@ export function digestGivenSecrets(
       return value === undefined ? [] : { container, variable, value };
     }),
   );
-  const given = [...listGivenSecrets(world, known, spec), ...passed];
+  // A key of the file outranks a test server.
+  const hasServer = Object.values(local).some(({ serverVariables }) => serverVariables);
+  const keys = hasServer ? Object.keys(known.secrets).sort() : [];
+  const given = [...listGivenSecrets(world, known, spec), ...passed, ...keys];
   return given.length === 0 ? '' : digestSecret(spec.owner ?? '', 'secrets', JSON.stringify(given));
 }
 

@@ -27,6 +27,10 @@ export function createValueSource(
     },
     mask: (text, masksAll = false) => maskPrinted(world, text, masksAll),
     listGiven: () => listGivenValues(known),
+    isGiven(owner, valueFrom) {
+      const stated = createResolver(worlds, { hidden: known.hidden, secrets: {} });
+      return source.secret(owner, valueFrom) !== stated.secret(owner, valueFrom);
+    },
   };
 }
 

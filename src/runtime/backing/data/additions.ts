@@ -1,9 +1,8 @@
 import {
   BUNDLE_HINT,
   type ContainerTask,
-  findPrintedKey,
+  MIGRATION_HINT,
   PUBLIC_TRUST_PATH,
-  suggestMigration,
   type TaskAdditions,
   TRUST_PATH,
   type UnavailableDependency,
@@ -106,10 +105,7 @@ export function describeAccess(
       container,
       name: `${what} of ${name}`,
       reason: `the local ${image} server does not provide it`,
-      hint:
-        key && missingData.includes(what)
-          ? suggestMigration(findPrintedKey(task, container))
-          : OTHER_RUNTIME_HINT,
+      hint: key && missingData.includes(what) ? MIGRATION_HINT : OTHER_RUNTIME_HINT,
     }),
   );
   const authority = {

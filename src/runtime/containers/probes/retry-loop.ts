@@ -2,9 +2,9 @@
 
 import type { ContainerDefinition } from '../../../aws/task-runtime/index.ts';
 import { isFailedRequest } from '../../../base/messages/index.ts';
+import { listUsedStandIns } from '../blame.ts';
 import { toStandIns } from '../stand-ins.ts';
 import type { ContainerTask } from '../state.ts';
-import { listUsedStandIns } from '../suggest-entry.ts';
 import type { RetryLoop } from './state.ts';
 
 /** A worker that waits for work has started. */

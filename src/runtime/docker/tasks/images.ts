@@ -3,10 +3,8 @@ import {
   ContainerStartError,
   type ContainerTask,
   createStartError,
-  findPrintedKey,
   getTaskPlatform,
   type ResolvedContainerValues,
-  suggestImage,
   type TrackedTask,
 } from '../../containers/index.ts';
 import type { BuildDifferences } from '../build/differences.ts';
@@ -83,7 +81,10 @@ export async function ensureImage(
     const canReplace = key !== undefined && !Object.values(task.owner.images).includes(image);
     const advised =
       problem && canReplace
-        ? { ...problem, hint: `${problem.hint} ${suggestImage(findPrintedKey(task, name))}` }
+        ? {
+            ...problem,
+            hint: `${problem.hint} If it is not your application, such as a sidecar, another image can run in its place, with containers.${key}.image in overcast-cfn.yml.`,
+          }
         : problem;
     throw createStartError(name, reason, advised).redact(hidden);
   }

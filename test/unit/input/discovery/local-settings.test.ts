@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { nextInt, seedRandom, UserError } from '../../../../src/base/common/index.ts';
 import { loadProject } from '../../../../src/deploy/project/load-project.ts';
 import { findOnlyTarget } from '../../../../src/features/project/only-target.ts';
+import { formatEntries } from '../../../../src/features/stacks/setup/format-entry.ts';
 import { check } from '../../../../src/index.ts';
 import { findBundlePath } from '../../../../src/input/discovery/bundle-paths.ts';
 import {
@@ -13,7 +14,6 @@ import {
   readSetupHints,
 } from '../../../../src/input/discovery/index.ts';
 import { inventSecret } from '../../../../src/runtime/backends/containers/invented-secrets.ts';
-import { formatEntries } from '../../../../src/runtime/containers/index.ts';
 import { generateFiles } from '../../../docker/setup-project.ts';
 import { writeFiles } from '../../../integration/check/sample-project.ts';
 import { createTempDir } from '../../../support/command.ts';

@@ -3,12 +3,7 @@ import { test } from 'node:test';
 import type { ContainerEntries } from '../../../../src/base/common/index.ts';
 import { parseConfig } from '../../../../src/input/discovery/config-format.ts';
 import { configureTask } from '../../../../src/runtime/backends/containers/configure-task.ts';
-import {
-  describeUncheckedStart,
-  resolveContainerValues,
-  suggestImage,
-} from '../../../../src/runtime/containers/index.ts';
-import { toStandIns } from '../../../../src/runtime/containers/stand-ins.ts';
+import { resolveContainerValues } from '../../../../src/runtime/containers/index.ts';
 
 const SERVICE = 'arn:aws:ecs:us-east-1:000000000000:service/shop/api';
 const STACK = {
@@ -86,61 +81,3 @@ test('a configured image replaces neither a build nor the image of --image', () 
   assert.equal(configure(yaml, {}, { built: { 'api:1': 'built' } }).image, 'built');
   assert.equal(configure(yaml, {}, { images: { 'api:1': 'given' } }).image, 'given');
 });
-
-const lacks = (name: string, more: object) => ({ name, reason: '', hint: '', ...more });
-const DEPENDENCIES = [
-  lacks('prod/key', { placeholder: { kind: 'secret', variable: 'SIGNING_KEY' } }),
-  lacks('Workers', {
-    placeholder: { kind: 'value', variable: 'WORKERS', value: 'placeholder-workers' },
-  }),
-  lacks('search.corp', { isRemote: true }),
-];
-const paste = (hint = '') => hint.slice(hint.indexOf('\ncontainers:'));
-function describeCrash(line: string, more: readonly ReturnType<typeof lacks>[] = []) {
-  const standIns = [
-    ...toStandIns([...DEPENDENCIES, ...more], DEFINITION as never),
-    { kind: 'database', name: 'db', container: 'api' } as const,
-  ];
-  return describeUncheckedStart({ container: 'api', output: [line], exitCode: 1 }, standIns);
-}
-
-for (const [line, variables] of [
-  ['ValueError: SIGNING_KEY must be a PEM key', ['SIGNING_KEY']],
-  ["ValueError: invalid literal for int(): 'placeholder-workers'", ['WORKERS']],
-  ['Error: getaddrinfo ENOTFOUND search.corp', ['SEARCH_URL']],
-  ['binascii.Error: Incorrect padding', ['SIGNING_KEY', 'WORKERS']],
-] as const) {
-  test(`the entry for "${line}" sets ${variables.join(' and ')}`, () => {
-    assert.deepEqual(configure(paste(describeCrash(line))).local?.testVariables, variables);
-  });
-}
-
-test('the entry for a variable of an environment file sets it', () => {
-  const hint = describeCrash("KeyError: 'MODE'", [lacks('its files', { setsVariables: true })]);
-  const { local } = configure(paste(hint), { unread: ['environmentFiles'] });
-  assert.deepEqual(local?.testVariables, ['MODE']);
-});
-
-test('the entry for a missing table has a preStart command', () => {
-  const { local } = configure(paste(describeCrash('ERROR: relation "orders" does not exist')));
-  assert.deepEqual(local?.preStart?.command, ['/bin/sh', '-c', '<migration command>']);
-});
-
-test('the entry for an image that cannot be pulled replaces it', () => {
-  assert.equal(configure(paste(suggestImage('Api/api'))).image, 'local-image:latest');
-});
-
-test('no entry is printed for a variable that the task definition does not set', () => {
-  assert.equal(describeCrash("KeyError: 'REDIS_HOST'"), undefined);
-});
-
-for (const [line, advice] of [
-  ['DOCKER ERROR: .env file not found in container!', /^The container reports a missing file/],
-  ['urllib.error.URLError: Temporary failure in name resolution', /^The container cannot reach/],
-  ['binascii.Error: Incorrect padding', /^The output does not show whether/],
-  ['ValueError: SIGNING_KEY must be a PEM key', /^Here, container api lacks prod\/key\./],
-] as const) {
-  test(`the advice for "${line}" blames a stand-in only if the error names it`, () => {
-    assert.match(describeCrash(line) ?? '', advice);
-  });
-}

@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseConfig } from '../../../../src/input/discovery/config-format.ts';
 import { describeCommandProbe } from '../../../../src/runtime/containers/probes/results.ts';
 import { findRetryLoop } from '../../../../src/runtime/containers/probes/retry-loop.ts';
-import { toStandIns } from '../../../../src/runtime/containers/stand-ins.ts';
-import { suggestServer } from '../../../../src/runtime/containers/suggest-server.ts';
 
 const VALUE = 'overcastplaceholder0';
 const toContainer = (...names: string[]) =>
@@ -50,43 +47,5 @@ for (const [output, isDefinite] of [
 ] as const) {
   test(`"${output}" is ${isDefinite ? 'a wrong answer' : 'what a slow start looks like'}`, () => {
     assert.equal(describeCommandProbe('web', output, false).isDefinite, isDefinite);
-  });
-}
-
-for (const [names, error, engines, value] of [
-  [
-    ['DATABASE_URL'],
-    'sqlalchemy.exc.ArgumentError: bad URL',
-    ['postgres'],
-    'postgresql://test:test@postgres.test:5432/test',
-  ],
-  [['DB_HOST', 'DB_USER'], 'pymysql.err.OperationalError: no host', ['mysql'], 'mysql.test'],
-  [
-    ['REDIS_URL', 'PGHOST'],
-    'Error: getaddrinfo ENOTFOUND',
-    ['postgres', 'redis'],
-    'redis://redis.test:6379/',
-  ],
-  [
-    ['DATABASE_URL'],
-    'MongoParseError: Invalid scheme in the database URL',
-    ['mongo'],
-    'mongodb://test:test@mongo.test:27017/test',
-  ],
-  [['DATABASE_URL'], 'ORA-12154: Oracle cannot resolve the database', undefined, undefined],
-  [['SEARCH_URL'], 'Error: getaddrinfo ENOTFOUND', undefined, undefined],
-  [['DATABASE_URL'], 'Error: bad key', undefined, undefined],
-] as const) {
-  test(`the entry for "${error}" with ${names} has ${engines ?? 'no server'}`, () => {
-    const hint = suggestServer('job', toStandIns(names.map(toDependency), toContainer(...names)), [
-      error,
-    ]);
-    const entry = parseConfig(hint?.slice(hint.indexOf('containers:')) ?? '', 'overcast-cfn.yml')
-      .containers?.['job'];
-    assert.deepEqual(
-      entry?.servers?.map(({ engine }) => engine),
-      engines,
-    );
-    assert.equal(entry?.environment?.[names[0]], value);
   });
 }

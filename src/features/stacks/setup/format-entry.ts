@@ -1,6 +1,6 @@
 // Prints entries for the configuration.
 
-import type { JsonValue } from '../../base/common/index.ts';
+import type { JsonValue } from '../../../base/common/index.ts';
 
 export interface ConfigEntry {
   readonly path: readonly string[];
@@ -24,12 +24,6 @@ function formatValue(value: JsonValue): string {
   if (!Array.isArray(value) || value.some((item) => typeof item === 'object'))
     return JSON.stringify(value);
   return `[${value.map((item) => toYamlKey(String(item))).join(', ')}]`;
-}
-
-/** Prints the entry of one container, in which the user fills in each `<…>`. */
-export function formatContainerEntry(key: string, entries: readonly ConfigEntry[]): string {
-  const all = entries.map(({ path, value }) => ({ path: ['containers', key, ...path], value }));
-  return ['Add this to overcast-cfn.yml:', ...formatEntries(all)].join('\n');
 }
 
 function toYamlKey(name: string): string {
