@@ -11,7 +11,12 @@ import {
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
 import { buildListenerResults } from '../../output/result/index.ts';
 import { getsRequests } from '../../runtime/containers/state.ts';
-import { findStackResource, getAccount, type World } from '../../runtime/world/index.ts';
+import {
+  createLineWriter,
+  findStackResource,
+  getAccount,
+  type World,
+} from '../../runtime/world/index.ts';
 import { listLocalSites, toSiteUrl } from '../outcomes/local-listeners.ts';
 import { listStackServices, nameService } from '../outcomes/stack-services.ts';
 import { createSlowStepNotes } from './slow-steps.ts';
@@ -31,6 +36,7 @@ export interface WaitNotes {
 /** Prints the local URLs that answer, and what is wrong with a task as soon as it shows. */
 export function createWaitNotes({ world, stack, note, flush, isCutOff }: StackWaiter): WaitNotes {
   const printed = new Set<string>();
+  const failing = new Set<string>();
   const pending: Promise<void>[] = [];
   const sinceMs = world.nowMs;
   const slowSteps = createSlowStepNotes({ world, stack, ...(note && { note }) });
@@ -55,7 +61,7 @@ export function createWaitNotes({ world, stack, note, flush, isCutOff }: StackWa
       const ids = new Set(resources.flatMap(({ physicalId }) => physicalId ?? []));
       const problems = [
         ...selectNew(describeUnhealthyTasks(world, stack, ids)),
-        ...listProblems(world, stack, sinceMs).flatMap(([key, text]) =>
+        ...listProblems(world, stack, sinceMs, failing).flatMap(([key, text]) =>
           selectNew([key]).length > 0 ? text : [],
         ),
       ];
@@ -132,11 +138,17 @@ function describeUnhealthyTasks(
   });
 }
 
-/** Returns each note with a key, which changes when the note is worth printing again. */
+/**
+ * Returns each note with a key, which changes when the note is worth printing again. The result gets
+ * those about checks too.
+ *
+ * @param failing - The tasks whose checks have had a note
+ */
 function listProblems(
   world: World,
   stack: Stack,
   sinceMs: EpochMs,
+  failing: Set<string>,
 ): readonly (readonly [key: string, text: string])[] {
   const { tasks = {} } = world.docker[toEnvironmentKey(stack.place)] ?? {};
   const { ecs } = getAccount(world, toEnvironmentKey(stack.place));
@@ -157,7 +169,14 @@ function listProblems(
       const hasPassed = Object.values(task.probes ?? {}).every((probe) => probe.hasPassed);
       const isCurrent = isStarting || (because === null && hasPassed);
       const signs = isCurrent ? readStartSigns(task, world.nowMs) : undefined;
+      // A task of the previous version says nothing about the one that has failed.
+      if (!signs?.failing && because === null && failing.delete(spec.task))
+        createLineWriter(world, spec, 'check')(undefined);
       if (!signs?.failing || (!signs.failing.cause && signs.ageMs < SILENCE_MS)) return [];
+      const { summary, cause } = signs.failing;
+      failing.add(spec.task);
+      const line = cause ? `${summary} (likely cause: ${cause})` : summary;
+      createLineWriter(world, spec, 'check')({ text: line, quote: cause ?? summary });
       const text = `${name}: ${describeUnhealthy(signs, getAllowedMs(world, service, task))}`;
       return [[`${service.arn} ${signs.failing.summary} ${reminder}`, text] as const];
     }),

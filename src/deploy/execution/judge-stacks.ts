@@ -13,6 +13,7 @@ import {
 import { getServicePath } from '../../runtime/loop/known-images.ts';
 import { getAccount, type World } from '../../runtime/world/index.ts';
 import { explainJudgment } from '../containers/judgment-findings.ts';
+import { describeCutOffStarts } from '../containers/observed-evidence.ts';
 import type { JudgedService } from '../containers/service-watch.ts';
 import type { StackWaiter } from '../containers/stack-waiter.ts';
 import { describeUnwatched, hasEverWorked } from '../containers/watch-results.ts';
@@ -25,6 +26,17 @@ import type { OperationRunner } from './run-operation.ts';
 
 /** A later stack or the smoke test can have broken a service since its own stack was watched. */
 export async function judgeStackServices(
+  context: DeployContext,
+  outcome: StackOutcome,
+  runner: OperationRunner,
+): Promise<StackOutcome> {
+  const judged = await judgeCompleteStack(context, outcome, runner);
+  const stack = runner.interrupted ? getLiveStack(judged) : undefined;
+  const cutOff = stack ? describeCutOffStarts(judged.world, stack, judged.findings) : [];
+  return cutOff.length > 0 ? { ...judged, findings: [...judged.findings, ...cutOff] } : judged;
+}
+
+async function judgeCompleteStack(
   { tx, known }: DeployContext,
   outcome: StackOutcome,
   runner: OperationRunner,

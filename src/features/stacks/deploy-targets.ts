@@ -3,6 +3,7 @@
 import { isSuppressed } from '../../base/findings/index.ts';
 import { buildImages, type UnbuiltImages } from '../../deploy/containers/build-images.ts';
 import type { ContainerPlan, PlannedBuild } from '../../deploy/containers/container-plan.ts';
+import { addObservedLines } from '../../deploy/containers/observed-evidence.ts';
 import { planContainers, reportEmulatorCrashes } from '../../deploy/containers/plan-containers.ts';
 import { markInterrupted, type StackReport } from '../../deploy/documents/result-document.ts';
 import type { OperationRunner } from '../../deploy/execution/run-operation.ts';
@@ -126,7 +127,12 @@ export async function deployTargets(
     !runner.lost
       ? await (await import('./setup/start-advice.ts')).adviseOnFindings(context, targets, result)
       : result.diagnosis;
-  const diagnosis = [...advised, ...unused];
+  const shown = addObservedLines(tx.worlds, advised, (text) => ({
+    source: 'task',
+    at: null,
+    text,
+  }));
+  const diagnosis = [...shown, ...unused];
   const outcome = { ...ended, result: { ...result, diagnosis, ...(setup && { setup }) } };
   return needed?.conclude(outcome) ?? outcome;
 }

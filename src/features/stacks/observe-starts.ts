@@ -1,6 +1,7 @@
 // Creates stacks whose services run no tasks, and then starts one task of the selected services.
 
 import { type Finding, isErrorFinding } from '../../base/findings/index.ts';
+import { addObservedLines } from '../../deploy/containers/observed-evidence.ts';
 import {
   planContainers,
   reportEmulatorCrashes,
@@ -119,7 +120,12 @@ async function startSelected(
     if (outcome === undefined || findings.length === 0) return findings;
     const reports = done.map((one) => ({ ...one, findings: one === outcome ? findings : [] }));
     const traced = await traceFindings(reports, { targets, worlds: context.tx.worlds });
-    return traced.flatMap((report) => report.findings);
+    const all = traced.flatMap((report) => report.findings);
+    return addObservedLines(context.tx.worlds, all, (text) => ({
+      source: 'task',
+      atMs: null,
+      text,
+    }));
   };
   const advise = async (start: ServiceStart): Promise<string | undefined> => {
     const failure = getStartFailure(start);

@@ -35,6 +35,12 @@ export {
 export { canFillSecret, describeSecret, listBaseSecrets } from './filled-secrets.ts';
 export { bringStackBack, listRootStacks, resolveMoves, setStackAside } from './moved-stacks.ts';
 export {
+  createLineWriter,
+  type LineWriter,
+  listObservedLines,
+  type ObservedLine,
+} from './observed-lines.ts';
+export {
   type AccountResource,
   createResourceLinks,
   listRemoteParts,

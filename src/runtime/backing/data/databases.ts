@@ -35,6 +35,7 @@ import {
 import { createPortChooser } from './local-port.ts';
 import { listLoginDatabases } from './login-databases.ts';
 import { type DataReference, listDataReferences } from './references.ts';
+import { createLoginWatch } from './refused-logins.ts';
 import { describeFailedStart, findConfiguredImage } from './server-images.ts';
 import { describeServer } from './servers.ts';
 import { listMissingSetup } from './setup.ts';
@@ -48,6 +49,7 @@ const RELEASES: ReadonlyMap<string, string> = new Map([['redis:7', 'redis:7.0']]
 export function createDatabaseService(context: BackingContext): WarmingService {
   const { host } = context;
   const launch = createServerLauncher(context);
+  const logins = createLoginWatch(context);
   const ensureTrust = async () =>
     host.cluster?.shareFiles(TRUST_VOLUME, listTrustFiles(await getAuthority(context))) ??
     host.ensureVolume(TRUST_VOLUME);
@@ -91,7 +93,9 @@ export function createDatabaseService(context: BackingContext): WarmingService {
     const names = listNames(ecs, server);
     try {
       const request = { key, server: { ...server, image: official }, image, credentials, names };
-      const { address, whyTransient, rejected } = await launch(request, volume.name);
+      const started = await launch(request, volume.name);
+      const { address, whyTransient, rejected } = started;
+      if (!isCache) await logins.add(volume.name, started, task);
       volume.image = official;
       if (RELEASES.get(official) === image) volume.release = image;
       else delete volume.release;
@@ -217,7 +221,9 @@ export function createDatabaseService(context: BackingContext): WarmingService {
   };
 
   return {
+    drainTask: logins.observe,
     async observe() {
+      await logins.observe();
       for (const { env, key, volume, status } of listVolumes(context))
         if (status === 'in-stack') await updateSettings(env, key, volume);
     },

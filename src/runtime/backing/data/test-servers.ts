@@ -23,11 +23,13 @@ import type { DataServer } from './data-server.ts';
 import { createServerLauncher, untilAborted } from './launcher.ts';
 import { listLoginDatabases } from './login-databases.ts';
 import { createMailProvider, toRelayKey } from './mail.ts';
+import { createLoginWatch } from './refused-logins.ts';
 import { describeFailedStart, findConfiguredImage } from './server-images.ts';
 
 export function createTestServerService(context: BackingContext): BackingService {
   const launch = createServerLauncher(context);
   const provideMail = createMailProvider(context);
+  const logins = createLoginWatch(context);
   const { world } = context;
   const provide = async (
     task: ContainerTask,
@@ -47,13 +49,14 @@ export function createTestServerService(context: BackingContext): BackingService
       if (server === undefined) return await provideMail(key, image, task, env);
       const loginDatabases =
         server.engine === 'mongo' ? listLoginDatabases(context.values, task) : [];
-      const { address } = await launch(
+      const started = await launch(
         { key, server, image, credentials: { ...server, loginDatabases }, names: [host] },
         host,
       );
+      if (server.user !== undefined) await logins.add(host, started, task);
       return {
         provided: [host],
-        hosts: [{ hostname: host, address }],
+        hosts: [{ hostname: host, address: started.address }],
         assumed: [
           `The server that container ${container} uses on AWS works like an empty ${image}`,
         ],
@@ -73,6 +76,8 @@ export function createTestServerService(context: BackingContext): BackingService
         ? {}
         : mergeTaskAdditions(await untilAborted(Promise.all(all), signal));
     },
+    drainTask: logins.observe,
+    observe: logins.observe,
     // A server keeps its data until the last stack that has used it is deleted.
     listNeeded: () => listKeys(world, false),
     listNeededVolumes: () => listKeys(world, true),

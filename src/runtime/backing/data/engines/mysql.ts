@@ -76,6 +76,8 @@ export const MYSQL: Engine = {
       ...(database === undefined
         ? []
         : [`CREATE DATABASE IF NOT EXISTS \`${database.replaceAll('`', '``')}\``]),
+      // MySQL 8 logs a refused login only at this level. MariaDB ignores the comment, and logs it anyway.
+      'SET @unused = 0 /*!80000 , GLOBAL log_error_verbosity = 3 */',
       `SET GLOBAL require_secure_transport = ${tls === 'required' ? 'ON' : 'OFF'}`,
     ];
     return {

@@ -1,0 +1,42 @@
+// Keeps what a command has seen of its tasks until its result, although a rollback removes them.
+
+import type { WorkloadSpec } from '../../aws/task-runtime/index.ts';
+import { memoizeWeakly } from '../../base/common/index.ts';
+import { findStackResource } from './stacks.ts';
+import type { World } from './world.ts';
+
+interface ResourceName {
+  readonly stackName: string;
+  readonly logicalId: string;
+}
+
+export interface ObservedLine {
+  /** The service, and then its task definition. A finding can be about either. */
+  readonly resources: readonly ResourceName[];
+  readonly text: string;
+  /** The part that a finding can have quoted already. */
+  readonly quote: string;
+}
+
+/** Replaces an earlier line, or with undefined, withdraws it. */
+export type LineWriter = (line: Omit<ObservedLine, 'resources'> | undefined) => void;
+
+const getLines = memoizeWeakly((_: World) => new Map<string, ObservedLine>());
+
+/** @param source - What has shown the line. A service has one line from each */
+export function createLineWriter(
+  world: World,
+  { owner, taskDefinition }: WorkloadSpec,
+  source: string,
+): LineWriter {
+  const resources = (owner === null ? [] : [owner, taskDefinition])
+    .flatMap((id) => findStackResource(world, ({ physicalId }) => physicalId === id) ?? [])
+    .map(({ stack, resource }) => ({ stackName: stack.stackName, logicalId: resource.logicalId }));
+  const key = `${owner} ${source}`;
+  return (line) =>
+    void (line ? getLines(world).set(key, { ...line, resources }) : getLines(world).delete(key));
+}
+
+export function listObservedLines(world: World): readonly ObservedLine[] {
+  return [...getLines(world).values()];
+}
