@@ -7,6 +7,8 @@ export interface SecretStep {
   readonly name?: string;
   /** Set if the command spells out the whole value. */
   readonly command?: string;
+  /** Set if its script then deploys the stack. It need not name the secret. */
+  readonly precedesStack?: boolean;
 }
 
 /** Returns the file of a step that supplies the key. */
@@ -19,6 +21,6 @@ export function findSecretStep(
     (step) =>
       (name === undefined || (step.name ?? name) === name) &&
       (key === undefined || (step.command?.includes(key) ?? true)) &&
-      (names.length === 0 || names.some((one) => step.words.includes(one))),
+      (names.length === 0 || step.precedesStack || names.some((one) => step.words.includes(one))),
   )?.file;
 }

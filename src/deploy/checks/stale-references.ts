@@ -28,7 +28,8 @@ interface DeletedResource {
 }
 
 const STEPS =
-  '"cdk deploy" skips this stack, because its template is unchanged. Deploy in steps: first add the new resource beside the old one and switch this stack to it, and then remove the old one.';
+  '"cdk deploy" skips this stack, because its template is unchanged. Deploy in steps: first add the new resource beside the old one, with a new output, and change this stack to read that output. Then remove the old one.';
+const SECRET_REFERENCE = /\{\{resolve:secretsmanager:[^{}"]*\}\}/g;
 const ADDRESS = /(?<=")[\w.-]+\.amazonaws\.com(?=")/g;
 
 export function addStaleReferences(done: readonly StackOutcome[]): readonly StackOutcome[] {
@@ -138,7 +139,11 @@ function describeUse(
   const all = stacks.flatMap((stack) =>
     Object.values(stack.resources).map((resource) => ({ ...resource, stack })),
   );
-  const count = (value: unknown) => JSON.stringify(value ?? null).match(deleted.name)?.length ?? 0;
+  // A resource has the value of a dynamic reference, and does not need its secret again.
+  const count = (value: unknown) =>
+    JSON.stringify(value ?? null)
+      .replace(SECRET_REFERENCE, '')
+      .match(deleted.name)?.length ?? 0;
   // A word that the template spells out, such as the name of a stage, comes from no reference.
   const users = all.filter(
     ({ logicalId, properties }) =>

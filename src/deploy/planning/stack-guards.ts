@@ -107,14 +107,7 @@ export function findBlockedExports(
   { existing, compiled: { model }, changeSet }: StackPlan,
 ): readonly string[] {
   if (existing === undefined) return [];
-  const created = changeSet
-    .filter(({ Action: action, Replacement: replacement }) => {
-      return action === 'Add' || replacement === 'True';
-    })
-    .map(({ LogicalResourceId: id }) => id);
-  // Other attributes may survive the replacement.
-  const isNew = ({ logicalId, attribute = 'Arn' }: LateReference) =>
-    attribute === 'Arn' && created.includes(logicalId);
+  const isNew = createReplacementTest(changeSet);
   const isChanged = ({ value }: OutputModel, before: string | undefined) =>
     typeof value === 'string' ? value !== before : findLateReferences(value).some(isNew);
   return Object.entries(existing.exports).flatMap(([name, before]) => {
@@ -125,6 +118,31 @@ export function findBlockedExports(
     return output === undefined
       ? `Cannot delete export ${name} as it is in use by ${importers}.`
       : ENGINE_FAILURES.exportUpdateBlocked.create({ name, importers }).message;
+  });
+}
+
+function createReplacementTest(
+  changeSet: StackPlan['changeSet'],
+): (reference: LateReference) => boolean {
+  const created = changeSet
+    .filter(({ Action: action, Replacement: replacement }) => {
+      return action === 'Add' || replacement === 'True';
+    })
+    .map(({ LogicalResourceId: id }) => id);
+  // Other attributes may survive the replacement.
+  return ({ logicalId, attribute = 'Arn' }) => attribute === 'Arn' && created.includes(logicalId);
+}
+
+/** Lists the outputs that an update removes, or points to a new resource. Nothing protects them. */
+export function listLostOutputs({
+  existing,
+  compiled: { model },
+  changeSet,
+}: StackPlan): readonly string[] {
+  const isNew = createReplacementTest(changeSet);
+  return Object.keys(existing?.outputs ?? {}).filter((name) => {
+    const output = Object.hasOwn(model.outputs, name) ? model.outputs[name] : undefined;
+    return output === undefined || findLateReferences(output.value).some(isNew);
   });
 }
 

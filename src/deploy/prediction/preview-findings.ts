@@ -1,5 +1,10 @@
+import { toEnvironmentKey } from '../../base/common/index.ts';
 import { assignToStack, type Finding, toFindingTarget } from '../../base/findings/index.ts';
+import { listAllStacks, type World } from '../../runtime/world/index.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
+import { listLostOutputs } from '../planning/stack-guards.ts';
+import { listReferencedStacks } from '../planning/stack-order.ts';
+import type { StackTarget } from '../targets/targets.ts';
 import type { PreviewFailure, UpdatePreview } from './update-preview.ts';
 
 export interface PreviewFinding {
@@ -68,4 +73,44 @@ function toFailureFinding(
     stackName,
     resource?.constructPath,
   );
+}
+
+/** @param targets - The stacks of the command, whose new templates can stop reading an output */
+export function listWeakReaders(
+  worlds: readonly World[],
+  planned: StackPlan,
+  targets: readonly StackTarget[],
+): readonly Finding[] {
+  const { stackName, place } = planned.target;
+  return listLostOutputs(planned).flatMap((name) => {
+    const readers = listAllStacks(worlds)
+      .filter(
+        (one) =>
+          one.deletedAtMs === null && toEnvironmentKey(one.place) === toEnvironmentKey(place),
+      )
+      .filter(({ model }) =>
+        model.origins?.reads.some(({ input }) => input === `output ${stackName}.${name}`),
+      )
+      .map((one) => one.stackName)
+      .filter((reader) =>
+        targets.every(
+          ({ stackName: other, template }) =>
+            other !== reader ||
+            listReferencedStacks(template.body).some(({ OutputName }) => OutputName === name),
+        ),
+      );
+    if (readers.length === 0) return [];
+    const isKept = Object.hasOwn(planned.compiled.model.outputs, name);
+    const finding = {
+      code: isKept ? 'TASK-LACKS' : 'STACK-FAILED',
+      severity: 'warning',
+      logicalId: null,
+      where: null,
+      key: name,
+      title: `Stack ${readers.join(', ')} reads the output ${name}, which the update ${isKept ? 'points to a new resource' : 'removes'}`,
+      evidence: [],
+      hint: 'AWS does not protect an output. Its reader keeps the old value, even if the update deletes what that names. Change the reader first.',
+    } as const;
+    return assignToStack(finding, stackName);
+  });
 }

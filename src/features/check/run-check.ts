@@ -27,6 +27,7 @@ import { reportFileFaults } from './inspect/file-faults.ts';
 import { reportKeptDefaults } from './inspect/kept-defaults.ts';
 import { reportOpenConflicts } from './inspect/open-conflicts.ts';
 import { reportOutsideDependencies } from './inspect/outside/index.ts';
+import { reportRenamedStacks } from './inspect/renamed-stacks.ts';
 import { reportScriptNames } from './inspect/script-names.ts';
 import { reportStarts } from './inspect/service-starts.ts';
 import { reportSharedNames } from './inspect/shared-names.ts';
@@ -70,6 +71,7 @@ const STAGES = {
       reportOpenConflicts,
       reportSharedNames,
       reportScriptNames,
+      reportRenamedStacks,
       reportCommands,
       reportEarlyImports,
       reportUnusedEntries,

@@ -22,6 +22,7 @@ import { findBlockedExports } from '../../deploy/planning/stack-guards.ts';
 import {
   formatFindingNote,
   listPreviewFindings,
+  listWeakReaders,
   type PreviewFinding,
 } from '../../deploy/prediction/preview-findings.ts';
 import { previewUpdate } from '../../deploy/prediction/update-preview.ts';
@@ -98,7 +99,10 @@ export async function runDiff(
         ...listConstructPaths(planned),
       };
       changes.push(stack);
-      const inferred = listInferredWarnings(world, planned, scenario);
+      const inferred = [
+        ...listInferredWarnings(world, planned, scenario),
+        ...listWeakReaders(worlds, planned, stacks),
+      ];
       const listed = listPreviewFindings(planned, preview, blocked, inferred);
       previews.push({
         listed,

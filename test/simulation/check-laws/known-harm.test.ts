@@ -279,7 +279,12 @@ test('a step counts for a secret of the same stack only if the base has that sec
     'web.json': writeStack({ Login }, { container: { Secrets: [{ Name: 'TOKEN', ValueFrom }] } }),
     'README.md': `Before you deploy, run:\n${PUT.replace('"$ID"', 'login')}`,
   };
-  assertDecision(t, { 'web.json': writeStack({ Login }) }, head, /README.md takes the step in time/);
+  assertDecision(
+    t,
+    { 'web.json': writeStack({ Login }) },
+    head,
+    /README.md takes the step in time/,
+  );
   assertDecision(t, { 'web.json': writeStack({}) }, head, 'TASK-LACKS');
 });
 
@@ -322,6 +327,8 @@ test('what the files of an image show blocks, unless its Dockerfile is a guess o
   assertDecision(t, base, write({ tool: 'curl' }), 'CHECK-FAILS');
   assertDecision(t, base, write({ exposed: 8080 }), 'CHECK-FAILS');
   assertDecision(t, base, { ...base, ...renamed }, 'SOURCE-MISMATCH');
+  const respelled = { 'server.js': base['server.js'].replace('/health', '/Health/') };
+  assertDecision(t, base, { ...base, ...respelled }, /The check passes/);
   assertDecision(t, base, write({ exposed: 8080, port: 8080 }), /The check passes/);
   const idle = { DesiredCount: 0 };
   assertDecision(t, write(idle), write({ ...idle, tool: 'curl' }), /the service has no tasks/);
@@ -364,4 +371,123 @@ test('a skipped stack reports the errors that need no deployment', (t) => {
   };
   assert.deepEqual(run('`b`'), ['First', 'Second']);
   assert.deepEqual(run('b'), ['First']);
+});
+
+const deployAll = (...lines: readonly string[]) =>
+  `#!/bin/sh\n${lines.map((one) => one.replace(/^deploy (\w+) ?(\w*)$/, (_, name, file) => `aws cloudformation deploy --stack-name ${name} --template-file ${file || name}.json`)).join('\n')}\n`;
+const toData = (resources: object, outputs = {}) =>
+  JSON.stringify({
+    Resources: { Topic: { Type: 'AWS::SNS::Topic' }, ...resources },
+    Outputs: outputs,
+  });
+const REGISTRY = `\${AWS::AccountId}.dkr.ecr.\${AWS::Region}.amazonaws.com`;
+const NAMED_SECRET = {
+  Type: 'AWS::SecretsManager::Secret',
+  Properties: {
+    Name: 'shop/config',
+    GenerateSecretString: { SecretStringTemplate: '{}', GenerateStringKey: 'password' },
+  },
+};
+
+for (const [title, step, decision] of [
+  ['nothing pushes', 'true', 'IMAGE-NOT-PULLED'],
+  [
+    'the script pushes another',
+    'docker push $ACCOUNT.dkr.ecr.us-east-1.amazonaws.com/billing:1',
+    'IMAGE-NOT-PULLED',
+  ],
+  [
+    'the script pushes it',
+    'docker push $ACCOUNT.dkr.ecr.us-east-1.amazonaws.com/shop:1',
+    /The check passes/,
+  ],
+] as const)
+  test(`an image in a repository that an earlier stack only names, if ${title}`, (t) => {
+    const base = {
+      'data.json': toData({}),
+      'web.json': writeStack({}),
+      'up.sh': deployAll('deploy data', step, 'deploy web'),
+    };
+    const head = {
+      'data.json': toData({
+        Images: { Type: 'AWS::ECR::Repository', Properties: { RepositoryName: 'shop' } },
+      }),
+      'web.json': writeStack({}, { container: { Image: { 'Fn::Sub': `${REGISTRY}/shop:1` } } }),
+    };
+    assertDecision(t, base, head, decision);
+  });
+
+for (const [title, step, decision] of [
+  ['nothing stores', 'true', 'TASK-LACKS'],
+  [
+    'the script fills another secret',
+    'aws secretsmanager put-secret-value --secret-id other --secret-string file://s.json',
+    'TASK-LACKS',
+  ],
+  [
+    'the script fills a secret that it has looked up',
+    'aws secretsmanager put-secret-value --secret-id "$ARN" --secret-string file://s.json',
+    /The check passes/,
+  ],
+] as const)
+  test(`a key of a secret that an earlier stack only names, if ${title}`, (t) => {
+    const arn = `arn:aws:secretsmanager:\${AWS::Region}:\${AWS::AccountId}:secret:shop/config:apiKey::`;
+    const base = {
+      'data.json': toData({ Config: NAMED_SECRET }),
+      'web.json': writeStack({}),
+      'up.sh': deployAll('deploy data', step, 'deploy web'),
+    };
+    const container = { Secrets: [{ Name: 'KEY', ValueFrom: { 'Fn::Sub': arn } }] };
+    assertDecision(t, base, { 'web.json': writeStack({}, { container }) }, decision);
+  });
+
+for (const [type, Properties, , isPrimary] of [STORES[1], STORES[4]])
+  test(`a new name of a stack with ${type} ${isPrimary ? 'blocks' : 'passes'}`, (t) => {
+    const web = { 'web.json': writeStack({ Store: { Type: `AWS::${type}`, Properties } }) };
+    const [base, head] = ['shop', 'store'].map((name) => ({
+      ...web,
+      'up.sh': deployAll(`deploy ${name} web`),
+    }));
+    assertDecision(t, base, head, isPrimary ? 'DATA-LOSS' : /The check passes/);
+  });
+
+for (const [title, output, order, code] of [
+  ['exists', 'Events', ['data', 'web'], undefined],
+  ['is misspelled', 'Event', ['data', 'web'], 'STACK-FAILED'],
+  ['is deployed too late', 'Events', ['web', 'data'], 'DEPLOY-COMMAND-INVALID'],
+] as const)
+  test(`the only link of a stack is a new output that ${title}`, (t) => {
+    const script = deployAll(...order.map((name) => `deploy ${name}`));
+    const Value = { 'Fn::GetStackOutput': { StackName: 'data', OutputName: output } };
+    const directory = createRepository(
+      t,
+      { 'data.json': toData({}), 'web.json': writeStack({}), 'up.sh': script },
+      {
+        'data.json': toData({}, { Events: { Value: { Ref: 'Topic' } } }),
+        'web.json': writeStack({}, { container: { Environment: [{ Name: 'EVENTS', Value }] } }),
+      },
+    );
+    const { diagnosis } = overcastJson(GATE, directory).result;
+    assert.equal(diagnosis.find(({ severity }) => severity === 'error')?.code, code);
+  });
+
+test('diff names the stack that reads an output which it removes', (t) => {
+  const Value = { 'Fn::GetStackOutput': { StackName: 'data', OutputName: 'Events' } };
+  const outputs = { Events: { Value: { Ref: 'Topic' } }, Unread: { Value: 'text' } };
+  const directory = writeFiles(createTempDir(t), {
+    'data.json': toData({}, outputs),
+    'web.json': writeStack({}, { container: { Environment: [{ Name: 'EVENTS', Value }] } }),
+  });
+  for (const name of ['data', 'web'])
+    overcast(['deploy', `${name}.json`, '--runtime', 'simulation'], directory);
+  const listWarnings = (kept: object) => {
+    writeFiles(directory, { 'data.json': toData({}, kept) });
+    return overcastJson(['diff', 'data.json'], directory).result.diagnosis.map(
+      ({ title }) => title,
+    );
+  };
+  assert.deepEqual(listWarnings({ Events: outputs.Events }), []);
+  assert.deepEqual(listWarnings({}), [
+    'Stack web reads the output Events, which the update removes',
+  ]);
 });

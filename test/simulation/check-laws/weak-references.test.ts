@@ -201,3 +201,10 @@ test('a saved stack follows the new value', (t) => {
   deploy('first-part');
   assert.ok(deploy('second-part').stacks.every(({ changes }) => changes > 0));
 });
+
+test('a skipped stack does not need a secret again whose value a dynamic reference has read', (t) => {
+  const read = (name: object) =>
+    toVariable({ 'Fn::Join': ['', ['{{resolve:secretsmanager:', name, '}}']] });
+  const { code, stdout } = check(t, [...PARTS[0].slice(0, 3), read] as never, 'weak', {});
+  assert.equal(code, 0, stdout);
+});

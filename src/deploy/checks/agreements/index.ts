@@ -163,10 +163,19 @@ function toFinding(
     ...(constructPath && { constructPath }),
     // The application can read a variable under another name, or do without it.
     ...(old.kind !== 'variable' && { harm: 'image', facts: { isFromDockerfile: true } }),
+    ...(old.kind === 'path' &&
+      next &&
+      toRoute(next.value) === toRoute(found ?? '') && {
+        excuse: 'some servers ignore the case of a path, and a slash at its end',
+      }),
     key: `${id} ${old.kind} ${(next ?? old).value}`,
     title: `Container ${name} ${task}, but ${application}`,
     where: { ...(account.findTemplate(owner.stack)?.locate(path) ?? source), path },
     evidence: [{ source: 'inference', atMs: null, text }],
     hint: `${effect} Make the same change on both sides, or restore ${old.value}.`,
   };
+}
+
+function toRoute(path: string): string {
+  return path.toLowerCase().replace(/\/$/, '');
 }

@@ -139,7 +139,7 @@ export function isLogBucket({ resources, outputs }: Stack, logicalId: string): b
   );
 }
 
-export function isRestored({ properties }: ResourceModel): boolean {
+export function isRestored({ properties }: Pick<ResourceModel, 'properties'>): boolean {
   return findRestoreSource(properties) !== undefined;
 }
 

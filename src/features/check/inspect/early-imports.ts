@@ -1,7 +1,8 @@
 // The simulation deploys each stack after those that it needs. The commands of a project may not.
 
-import { isGuess } from '../../../base/common/index.ts';
+import { isGuess, toEnvironmentKey } from '../../../base/common/index.ts';
 import type { LinkedTarget } from '../../../deploy/planning/parameter-sources.ts';
+import { listReferencedStacks } from '../../../deploy/planning/stack-order.ts';
 import { resolveProjectPath } from '../../../deploy/project/open-templates.ts';
 import {
   findCommandWithout,
@@ -12,7 +13,7 @@ import { toFindingResult } from '../../../output/result/index.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
 import type { FindingSource, Report } from './source.ts';
 
-/** Reports the exports and SSM parameters that a command needs before any command creates them. */
+/** Reports the exports, outputs and SSM parameters that a command needs before any command creates them. */
 export const reportEarlyImports: FindingSource = async ({ all, loaded: { files }, base }) => {
   const reports: Report[] = [];
   for (const subject of all)
@@ -92,11 +93,22 @@ async function listMissingNames(
   if (!own || !other || isGuessed) return [];
   const earlier = baseStacks.map(read);
   const described = JSON.stringify([facts?.world, own.files.world]);
-  return [...read(own).needs.keys()]
+  const readOutputs = ({ template }: LinkedTarget): readonly string[] =>
+    listReferencedStacks(template.body).flatMap(({ StackName, OutputName, ...location }) =>
+      StackName === provider.name &&
+      typeof OutputName === 'string' &&
+      Object.keys(location).length === 0
+        ? `${toEnvironmentKey(own.place)} output ${StackName}.${OutputName}`
+        : [],
+    );
+  const outputs = readOutputs(own).filter((key) => !baseStacks.flatMap(readOutputs).includes(key));
+  return [...new Set([...read(own).needs.keys(), ...outputs])]
     .filter((key) => read(other).provides.has(key))
     .filter((key) => !earlier.some(({ provides, needs }) => provides.has(key) || needs.has(key)))
     .flatMap((key) => {
       const [, kind, name = ''] = /^\S+ (export|parameter) ([\w:./-]+)$/.exec(key) ?? [];
+      const output = outputs.includes(key) ? key.split('.').at(-1) : undefined;
+      if (output && !described.includes(`${output}"`)) return `output ${output}`;
       if (kind === undefined || described.includes(`${name}"`)) return [];
       return `${kind === 'export' ? kind : 'SSM parameter'} ${name}`;
     });

@@ -54,12 +54,16 @@ export function findTimelyPush(
 export function listSecretSteps(files: ProjectFiles, stack: WaitingStack): readonly SecretStep[] {
   const steps = readSecretSteps(files);
   if (steps.length === 0) return steps;
-  const late = listProjectCommands(files).commands.filter(
-    (one) => WRITES_SECRET.test(one.words.join(' ')) && locateStep(one, files, stack) === 'late',
-  );
-  return steps.filter(
-    ({ file, line }) => !late.some((one) => one.file === file && one.line === line),
-  );
+  const { commands } = listProjectCommands(files);
+  const writes = commands.filter((one) => WRITES_SECRET.test(one.words.join(' ')));
+  return steps.flatMap((step) => {
+    const own = writes.filter(({ file, line }) => file === step.file && line === step.line);
+    if (own.some((one) => locateStep(one, files, stack) === 'late')) return [];
+    const precedesStack = own.some(({ entry }) =>
+      commands.some((one) => one.entry === entry && deploysStack(one, stack)),
+    );
+    return precedesStack ? { ...step, precedesStack } : step;
+  });
 }
 
 const readSecretSteps = memoizeWeakly((files: ProjectFiles) =>

@@ -31,7 +31,7 @@ export function findImagePusher(files: ProjectFiles, image: string): string | un
 export function pushesToEcr(command: ProjectCommand, name: string | undefined): boolean {
   return listPushed(command).some(({ text }) => {
     const { registry, repository } = splitImageName(text);
-    if (text.startsWith(UNKNOWN)) return true;
+    if (text.startsWith(UNKNOWN) && !registry.includes('.ecr.')) return true;
     const isEcr = registry.includes('.ecr.') || registry.includes(UNKNOWN);
     return isEcr && (name === undefined || fitsPattern(repository, name));
   });

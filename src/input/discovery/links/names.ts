@@ -10,6 +10,11 @@ import type { StackInterface } from './stack-interface.ts';
 
 /** An ARN with a literal account can be that of another one. */
 const OWN_ARN = /^arn:[^:]*:(?:ecs|iam):[^:]*:[^:\d]+:.*\//;
+/** Any other image is in a registry, and any other `ValueFrom` names an SSM parameter. */
+const OWN_NAMES: { readonly [noun in ResourceName['noun']]?: RegExp } = {
+  repository: /^[^.\d]+\.dkr\.ecr\.[^/]+\/([^:@]+)/,
+  secret: /^arn:[^:]*:secretsmanager:[^:]*:[^:\d]+:secret:([^:]+)/,
+};
 
 interface NameLink {
   readonly provider: StackInterface;
@@ -30,7 +35,8 @@ export function linkNames(
       one.isName && one.pattern ? `${one.what} ${resolve(one.pattern)}` : [],
     );
   for (const { relation, noun, pattern } of consumer.names) {
-    const name = resolve(pattern).replace(OWN_ARN, '');
+    const form = OWN_NAMES[noun];
+    const name = form ? form.exec(resolve(pattern))?.[1] : resolve(pattern).replace(OWN_ARN, '');
     if (relation === 'creates' || !name) continue;
     const owners = stacks.filter(
       (stack) =>
@@ -53,7 +59,11 @@ export function linkNames(
       ambiguities.set(noun, describeAmbiguity(consumer, creators, `the ${noun} that it names`));
       continue;
     }
-    links.push({ provider, relation, reason: `creates the ${noun} that it names` });
+    links.push({
+      provider,
+      relation,
+      reason: `${noun === 'stack' ? 'is' : 'creates'} the ${noun} that it names`,
+    });
   }
   return { links, ambiguities: [...ambiguities.values()] };
 }

@@ -6,7 +6,14 @@ import type { Pattern } from './patterns.ts';
 /** The physical name of a resource. */
 export interface ResourceName {
   readonly relation: 'creates' | 'extends' | 'uses';
-  readonly noun: 'task family' | 'cluster' | 'log group' | 'role';
+  readonly noun:
+    | 'task family'
+    | 'cluster'
+    | 'log group'
+    | 'role'
+    | 'repository'
+    | 'secret'
+    | 'stack';
   readonly pattern: Pattern;
 }
 
@@ -46,13 +53,7 @@ function listWrittenNames(type: string, properties: JsonObject): readonly Writte
         ['creates', 'task family', properties['Family']],
         ['uses', 'role', properties['ExecutionRoleArn']],
         ['uses', 'role', properties['TaskRoleArn']],
-        ...toArray(properties['ContainerDefinitions']).map(
-          (one): WrittenName => [
-            'uses',
-            'log group',
-            getAtPath(one, ['LogConfiguration', 'Options', 'awslogs-group']),
-          ],
-        ),
+        ...toArray(properties['ContainerDefinitions']).flatMap(listContainerNames),
       ];
     case 'AWS::ECS::Cluster':
       return [['creates', 'cluster', properties['ClusterName']]];
@@ -60,9 +61,23 @@ function listWrittenNames(type: string, properties: JsonObject): readonly Writte
       return [['creates', 'log group', properties['LogGroupName']]];
     case 'AWS::IAM::Role':
       return [['creates', 'role', properties['RoleName']]];
+    case 'AWS::ECR::Repository':
+      return [['creates', 'repository', properties['RepositoryName']]];
+    case 'AWS::SecretsManager::Secret':
+      return [['creates', 'secret', properties['Name']]];
     default: {
       const noun = NAMED_PARENTS.get(type.split('::')[1]);
       return noun ? listParents(type, properties).map((one) => ['extends', noun, one]) : [];
     }
   }
+}
+
+function listContainerNames(container: JsonValue): readonly WrittenName[] {
+  return [
+    ['uses', 'log group', getAtPath(container, ['LogConfiguration', 'Options', 'awslogs-group'])],
+    ['uses', 'repository', getAtPath(container, ['Image'])],
+    ...toArray(getAtPath(container, ['Secrets'])).map(
+      (one): WrittenName => ['uses', 'secret', getAtPath(one, ['ValueFrom'])],
+    ),
+  ];
 }

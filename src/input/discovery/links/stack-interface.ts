@@ -127,6 +127,11 @@ export function readInterface(parsed: ParsedStack, context: InterfaceContext): S
   for (const output of Object.keys(toObject(root.template.body['Outputs'])))
     add(found.offers, 'output', toPattern(output) && `${name}.${output}`);
   for (const view of walkStack(root)) readStack(view, found);
+  // A stack that lacks an output is still the one that its reader names.
+  if (name && !parsed.isNameDerived)
+    found.names.push({ relation: 'creates', noun: 'stack', pattern: name });
+  for (const { pattern } of found.needs.filter(({ kind }) => kind === 'output'))
+    found.names.push({ relation: 'uses', noun: 'stack', pattern: pattern.replace(/\.[^.]*$/, '') });
   return found;
 }
 
