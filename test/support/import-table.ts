@@ -22,6 +22,7 @@ const PACKAGES: { readonly [name: string]: readonly string[] } = {
   '@secretlint': ['variables'],
   tlds: ['stacks', 'variables'],
   picomatch: ['cli', 'discovery'],
+  '@exodus': ['common'],
   'vscode-languageserver': ['cli'],
   'vscode-languageserver-textdocument': ['cli'],
   chalk: ['render'],

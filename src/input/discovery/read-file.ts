@@ -30,10 +30,8 @@ export function readSmallFile(file: string): string | undefined {
 /** Reads enough of a file to recognize its kind. */
 export function readFileStart(files: ProjectFiles, path: string): string {
   if (isDotenvFile(path)) return '';
-  const text = ignoreUnreadable(() => {
-    const start = readFirstBytes(`${files.directory}/${path}`, START_BYTES);
-    const isUtf16 = start.length > 3 && (start[2] === 0 || start[3] === 0);
-    return isUtf16 ? decodeText(start) : start.toString('latin1');
-  });
+  const text = ignoreUnreadable(() =>
+    decodeText(readFirstBytes(`${files.directory}/${path}`, START_BYTES)),
+  );
   return text ?? files.read(path) ?? '';
 }

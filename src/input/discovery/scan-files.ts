@@ -1,4 +1,5 @@
-import { mapInSteps, type Steps } from '../../base/host/index.ts';
+import { UserError } from '../../base/common/index.ts';
+import { join, mapInSteps, type Steps } from '../../base/host/index.ts';
 import type { ProjectChoice, ProjectFiles } from './model.ts';
 import { readFileStart } from './read-file.ts';
 
@@ -17,12 +18,27 @@ export function* scanFiles(
 ): Steps<{ paths: string[]; choices: ProjectChoice[] }> {
   const all = files.paths.filter((path) => DATA_FILE.test(path));
   const opened = listLikeliest(all);
-  const matches = yield* mapInSteps(opened, (path) => MARKER.test(readFileStart(files, path)));
+  const matches = yield* mapInSteps(opened, (path) => hasMarker(files, path));
   const paths = opened.filter((_, index) => matches[index]).sort();
   if (opened === all) return { paths, choices: [] };
   const subject = `${all.length - opened.length} of ${all.length} data files`;
   const reason = 'too many to open; list any missing template in overcast-cfn.yml';
   return { paths, choices: [{ kind: 'template', subject, chosen: null, reason }] };
+}
+
+/** @throws UserError for a template that cannot be decoded, which a check must not pass over */
+function hasMarker(files: ProjectFiles, path: string): boolean {
+  const start = readFileStart(files, path);
+  if (MARKER.test(start)) return true;
+  if (!start.includes('\0') || !MARKER.test(start.replaceAll('\0', ''))) return false;
+  const shown = join(files.directory, path);
+  throw new UserError(
+    'InvalidTarget',
+    `Cannot read ${shown}: it has null bytes between its letters`,
+    {
+      hint: 'Save the file as UTF-8, or as UTF-16 with a byte order mark.',
+    },
+  );
 }
 
 /** Generated data fills large directory trees with files of one extension. */

@@ -1,9 +1,9 @@
 // Decides which files are the source of an image.
 
 import { posix } from 'node:path';
-import { escapeRegExp } from '../../../base/common/index.ts';
 import { relative } from '../../../base/host/index.ts';
 import { listCopySources, parseDockerignore, readDockerignore } from '../../images/index.ts';
+import { toSourcePattern } from '../images/context-sources.ts';
 import { listDockerfiles } from '../images/dockerfiles.ts';
 import type { ProjectFiles } from '../model.ts';
 import type { ContainerTerms } from './model.ts';
@@ -11,6 +11,8 @@ import type { ContainerTerms } from './model.ts';
 export function toListedPath({ directory }: ProjectFiles, path: string): string {
   return relative(directory, path);
 }
+
+const ANY_PATH = /^/;
 
 /**
  * Selects the Dockerfile and what it copies. If it copies the output of an earlier build, any file
@@ -24,8 +26,7 @@ export function createSourceTest(
   const dockerfile = toListedPath(files, container.dockerfile);
   const toPattern = (glob: string): RegExp => {
     const path = posix.join('.', context, glob).replace(/^\.\/?$|\/$/, '');
-    const parts = path.split(/\*\*\/?/).map((part) => part.split(/[*?]+/).map(escapeRegExp));
-    return new RegExp(path && `^${parts.map((part) => part.join('[^/]*')).join('.*')}(/|$)`);
+    return (path && toSourcePattern(path)) || ANY_PATH;
   };
   const text = files.read(dockerfile) ?? '';
   const sources = listCopySources(text);

@@ -64,7 +64,7 @@ export function listCopies(
   const directories = new Map<string, string>();
   const toCopy = (written: string, destination?: string): ContextCopy => {
     const source = posix.join('/', written).replace(/^\/|\/$/g, '');
-    const pattern = source === '' ? /^/ : toExpression(source);
+    const pattern = source === '' ? /^/ : toSourcePattern(source);
     return { source, pattern: source.includes('$') ? undefined : pattern, destination };
   };
   return instructions.flatMap(({ text, stage }) => {
@@ -137,8 +137,8 @@ export function findImagePath(
   return destination.endsWith('/') ? posix.join(destination, posix.basename(path)) : destination;
 }
 
-/** Returns undefined for a pattern that is not understood. */
-function toExpression(pattern: string): RegExp | undefined {
+/** Matches what a source of `COPY` selects. Returns undefined for a pattern that is not understood. */
+export function toSourcePattern(pattern: string): RegExp | undefined {
   if (/[[\\]/.test(pattern) || pattern.split(/\*+/).length > WILDCARDS_MAX + 1) return undefined;
   // Docker has no groups, alternatives or negation.
   const glob = pattern.replace(/[(){}!+@|"]/g, '\\$&');

@@ -18,14 +18,13 @@ import { parseTemplate } from '../../../../src/input/template/index.ts';
 import { createAwsResponses } from '../../../support/aws-responses.ts';
 import { createTempDir, overcast } from '../../../support/command.ts';
 import { explainEvidence } from '../../../support/evidence-alone.ts';
+import { writeProjectFolder } from '../../../support/project-folder.ts';
 
 const toUtf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
 const ENCODINGS: { readonly [name: string]: (text: string) => Buffer } = {
   'UTF-8 with a BOM': (text) => Buffer.from(`\uFEFF${text}`),
   'UTF-16 LE with CRLF': (text) => toUtf16(`\uFEFF${text.replaceAll('\n', '\r\n')}`),
   'UTF-16 BE': (text) => toUtf16(`\uFEFF${text}`).swap16(),
-  'UTF-16 LE without a BOM': toUtf16,
-  'UTF-16 BE without a BOM': (text) => toUtf16(text).swap16(),
 };
 
 const TEMPLATE = `Description: Café 🚀
@@ -148,7 +147,7 @@ test('a page of stack events without an event of the stack is undetermined', asy
         ? event
         : { ...event, ResourceStatus: 'CREATE_COMPLETE' },
     );
-  const page = write(t, toUtf16(stringify({ StackEvents, NextToken: 'next' })));
+  const page = write(t, toUtf16(`\uFEFF${stringify({ StackEvents, NextToken: 'next' })}`));
   const { result } = await explainEvidence({ template: write(t, TEMPLATE), evidence: [page] });
   assert.deepEqual(
     [result.verdict, result.stacks[0]?.status],
@@ -184,3 +183,14 @@ test('reports quote the fatal line, and each line keeps its prefix', (t) => {
     assert.match(readFileSync(join(folder, report), 'utf8'), /fatal: no database/);
   }
 });
+
+for (const order of ['LE', 'BE'])
+  test(`check and deploy refuse a template in UTF-16 ${order} without a byte order mark`, (t) => {
+    const bytes = order === 'LE' ? toUtf16(TEMPLATE) : toUtf16(TEMPLATE).swap16();
+    const directory = writeProjectFolder(t, { 'web.yml': bytes });
+    for (const args of [['check'], ['deploy', 'web.yml']]) {
+      const { code, stdout, stderr } = overcast(args, directory);
+      assert.equal(code, 2);
+      assert.match(stdout + stderr, /web\.yml[\s\S]*UTF-8/);
+    }
+  });
