@@ -67,7 +67,7 @@ describe('the evidence of a result', { concurrency: 2 }, () => {
       assert.doesNotMatch(await deploy('right-password'), /refused a login/);
     });
 
-  test('blames an empty test server for an error about the database, unless a version has run with it', async (t) => {
+  test('leaves open a crash that an empty test server can explain, unless a version has run with it', async (t) => {
     const cli = createDockerCli(t);
     cli.write('.env.example', 'DATABASE_URL=postgresql://localhost/shop');
     const deploy = async (script: string) => {
@@ -81,10 +81,13 @@ describe('the evidence of a result', { concurrency: 2 }, () => {
     const query = (sql: string) => `psql "$DATABASE_URL" -c '${sql}' || exit 1; ${KEEP_RUNNING}`;
     assert.equal((await deploy(query('SELECT * FROM orders'))).verdict, 'undetermined');
     assert.equal(
-      (await deploy("echo 'Error: the database lacks the role reader'; exit 1")).verdict,
+      (await deploy("echo 'Error: no tenant is configured'; exit 1")).verdict,
       'undetermined',
     );
-    assert.equal((await deploy("echo 'Error: no such route'; exit 1")).verdict, 'would-hang');
+    assert.equal(
+      (await deploy("echo 'SyntaxError: invalid syntax'; exit 1")).verdict,
+      'would-hang',
+    );
 
     const sound = await deploy(query('CREATE TABLE IF NOT EXISTS orders ()'));
     assert.equal(sound.verdict, 'stable');
@@ -93,6 +96,8 @@ describe('the evidence of a result', { concurrency: 2 }, () => {
       (await cli.run('run Task -- printenv DATABASE_URL')).stdout,
       /@postgres\.test:5432/,
     );
-    assert.equal((await deploy(query('SELECT * FROM ordres'))).verdict, 'would-hang');
+    const broken = await deploy(query('SELECT * FROM ordres'));
+    assert.equal(broken.verdict, 'would-hang');
+    assert.match(quoteEvidence(broken), /postgres\.test is an empty test server/);
   });
 });

@@ -19,9 +19,13 @@ const variables = (values: object) =>
 const secrets = (...names: readonly string[]) =>
   `Secrets: [${names.map((name) => `{ Name: ${name}, ValueFrom: /shop/${name} }`)}]`;
 
-function openProject(t: TestContext, { container, head = '', more = '', files = {}, run = {} }) {
+function openProject(
+  t: TestContext,
+  { container, head = '', more = '', files = {}, run = {}, service: settings = '' },
+) {
   const service = toFargateService({
     container: `Image: public.ecr.aws/shop/web:1, ${container}`,
+    service: settings,
     task: "ExecutionRoleArn: 'arn:aws:iam::000000000000:role/start'",
   });
   const template = `${head}\n${CLUSTER}${service}\n  ${more}`;
@@ -42,6 +46,11 @@ function openProject(t: TestContext, { container, head = '', more = '', files = 
 
 /** The ways in which a URL is left open, with the scheme that the project shows. */
 const OPEN_URLS = [
+  (name, scheme) => ({
+    head: 'Parameters: { ServerUrl: { Type: String, NoEcho: true } }',
+    container: variables({ [name]: '!Ref ServerUrl' }),
+    files: { '.env.example': `${name}=${scheme}://app@localhost/shop` },
+  }),
   (name, scheme) => ({
     container: secrets(name),
     files: { '.env.example': `${name}=${scheme}://app@localhost/shop` },
@@ -105,10 +114,17 @@ for (const [title, project, given] of [
   [
     'only the password for a sidecar is invented',
     {
-      head: 'Parameters: { Password: { Type: String } }',
+      head: 'Parameters: { Password: { Type: String, NoEcho: true } }',
       container: variables({
         DATABASE_URL: `!Sub 'postgres://app:\${Password}@localhost:5432/shop'`,
       }),
+    },
+  ],
+  [
+    'a stack runs that database as a container',
+    {
+      container: secrets('POSTGRES_URL'),
+      files: { 'data.yml': CLUSTER + toFargateService({ container: "Image: 'postgres:17'" }) },
     },
   ],
   [
@@ -133,6 +149,24 @@ test('the login beside a JDBC URL is that of the test server', async (t) => {
     'SPRING_DATASOURCE_URL=jdbc:postgresql://postgres.test:5432/test',
     'SPRING_DATASOURCE_USERNAME=test',
   ]);
+});
+
+test('the numbered databases of a cache stay apart', async (t) => {
+  const urls = {
+    CACHE_URL: "'redis://cache.acme.com/0'",
+    BROKER_URL: "'redis://cache.acme.com/1'",
+  };
+  const { inputs } = await openProject(t, { container: variables(urls) }).deploy();
+  assert.deepEqual(inputs, [
+    'CACHE_URL=redis://redis.test:6379/0',
+    'BROKER_URL=redis://redis.test:6379/1',
+  ]);
+});
+
+test('a service without tasks gets its step although the stack is removed', async (t) => {
+  const project = { container: 'Essential: true', service: 'DesiredCount: 0' };
+  const { result } = await openProject(t, project).deploy({ remove: true });
+  assert.deepEqual(result.setup.options, ['--scale', 'Web=1']);
 });
 
 test('a later secrets file takes a running container from its test server', async (t) => {

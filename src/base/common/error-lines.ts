@@ -83,24 +83,39 @@ const FINAL_LINES = 3;
 const DETAIL_LINES_MAX = 8;
 /** An error that leaves its subject to the next lines, as those of settings libraries do. */
 const HEADING = /[:[{]\s*$|\d validation errors? for /;
+const LIST_ITEM = /^(\s+(?!at |File "|from )\S|[-*] )/;
 const DETAIL_END = /^\s+(at |File "|from |\.\.\. )|^\s*$|^Require stack:/;
 
 /** Returns the error with the details that follow it, or else the last lines. */
 export function quoteError(lines: readonly string[]): string[] {
   const errors = findErrorLines(lines);
   const last = errors.at(-1);
-  if (last === undefined) return lines.filter((line) => line.trim()).slice(-FINAL_LINES);
+  if (last === undefined)
+    return selectEnd(
+      lines.filter((line) => line.trim()),
+      FINAL_LINES,
+    );
   return [...errors, ...listDetails(lines, last)].flatMap((index) => lines[index] ?? []);
 }
 
-/** Selects at most `limit` lines for a report: the error, then the last lines that are not frames. */
+/** Selects about `limit` lines for a report: the error, then the last lines that are not frames. */
 export function summarizeOutput(lines: readonly string[], limit: number): string[] {
   const errors = listWholeError(lines);
-  if (errors.length === 0) return lines.slice(-limit);
+  if (errors.length === 0) return selectEnd(lines, limit);
   const [start = 0] = findCrash(lines);
   const others = lines.flatMap((line, index) => (index < start || isNoise(line) ? [] : [index]));
   const shown = [...new Set([...errors, ...others.reverse()])].slice(0, limit);
   return lines.filter((_, index) => shown.includes(index));
+}
+
+/** Returns the last lines. If they cut a list, they start at its heading. */
+function selectEnd(lines: readonly string[], count: number): string[] {
+  const start = Math.max(0, lines.length - count);
+  const heading = lines.findLastIndex((line, index) => index <= start && !LIST_ITEM.test(line));
+  const isCut = HEADING.test(lines[heading] ?? '') && start - heading <= DETAIL_LINES_MAX;
+  return lines.slice(
+    isCut && lines.slice(heading + 1).every((line) => LIST_ITEM.test(line)) ? heading : start,
+  );
 }
 
 /** Adds the lines to which an error leaves its subject. */

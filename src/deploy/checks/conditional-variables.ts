@@ -26,7 +26,10 @@ export function explainConditionalVariables({ findings, plan }: StackOutcome): r
     const step = parameters[0]
       ? `, which depends on the parameter ${parameters.join(' and ')}`
       : '';
-    const hint = `The error names ${named.name}. The condition ${named.condition} keeps that variable from the container${step}. AWS does the same with these values.`;
+    const option = parameters[0]
+      ? ` To change that, pass --parameter-overrides ${parameters[0]}=<value>.`
+      : '';
+    const hint = `The error names ${named.name}. The condition ${named.condition} keeps that variable from the container${step}. AWS does the same with these values.${option}`;
     return { ...finding, hint };
   });
 }

@@ -58,13 +58,13 @@ export function describeCutOffStarts(
 ): readonly Finding[] {
   return listStackServices(world, stack).flatMap((service) => {
     const place = { stackName: service.stack.stackName, logicalId: service.logicalId };
-    const line = listObservedLines(world).find((one) => isAbout(one, place));
+    const line = listObservedLines(world).find((one) => one.isFailure && isAbout(one, place));
     if (!line || findings.some((one) => isAbout(line, one) && one.evidence.length > 0)) return [];
     return toServiceWarning(service, {
       code: 'START-NOT-CHECKED',
       title: `${service.logicalId} was not ready when the wait was interrupted`,
       evidence: [],
-      hint: `Correct what the evidence names, or read its output with "overcast-cfn logs ${service.logicalId}".`,
+      hint: 'Correct what its health check shows, or let the wait end.',
     });
   });
 }

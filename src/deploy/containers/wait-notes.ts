@@ -176,7 +176,11 @@ function listProblems(
       const { summary, cause } = signs.failing;
       failing.add(spec.task);
       const line = cause ? `${summary} (likely cause: ${cause})` : summary;
-      createLineWriter(world, spec, 'check')({ text: line, quote: cause ?? summary });
+      createLineWriter(
+        world,
+        spec,
+        'check',
+      )({ text: line, quote: cause ?? summary, isFailure: true });
       const text = `${name}: ${describeUnhealthy(signs, getAllowedMs(world, service, task))}`;
       return [[`${service.arn} ${signs.failing.summary} ${reminder}`, text] as const];
     }),

@@ -70,10 +70,9 @@ export function toProjectEvidence(
       hints ??= project.readHints();
       return hints.findScheme(variable);
     },
-    listTypes: () =>
-      [
-        ...project.templates.flatMap(({ listResources }) => listResources()),
-        ...stacks.flatMap(({ template }) => viewTemplate(template).listResources('all')),
-      ].map(({ type }) => type),
+    listResources: () => [
+      ...project.templates.flatMap(({ listResources }) => listResources()),
+      ...stacks.flatMap(({ template }) => viewTemplate(template).listResources('all')),
+    ],
   };
 }

@@ -1,4 +1,4 @@
-import type { ContainerEntries, LocalSettings } from '../../base/common/index.ts';
+import type { ContainerEntries, JsonObject, LocalSettings } from '../../base/common/index.ts';
 import type { NoEchoValues } from '../../input/language/index.ts';
 
 /** Values that exist only for the duration of a command and are never persisted. */
@@ -25,8 +25,8 @@ export interface SensitiveValues {
 export interface ProjectEvidence {
   /** Returns the scheme of the URL that an example file gives a variable. */
   findScheme(variable: string): string | undefined;
-  /** Lists the types of the resources of all its stacks. */
-  listTypes(): readonly string[];
+  /** Lists the resources of all its stacks. */
+  listResources(): readonly { readonly type: string; readonly properties: JsonObject }[];
 }
 
 /** The placeholder of a secret or SSM parameter. */

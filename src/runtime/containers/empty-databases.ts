@@ -1,7 +1,6 @@
 // Says which databases of a task have no tables yet, and which container would create them.
 
-import { DATA_HOST, findServerName, SERVERS } from '../../base/common/index.ts';
-import { omitCodeFault } from './crash-evidence.ts';
+import { DATA_HOST, SERVERS } from '../../base/common/index.ts';
 import type { ContainerTask } from './state.ts';
 export function describeEmptyDatabase(container: string): string {
   return `Container ${container} needs a table, and its local database is empty`;
@@ -24,10 +23,3 @@ export function namesMigration(container: string, command: readonly string[] = [
 
 export const MIGRATION_HINT =
   'If a migration runs before the service starts on AWS, run it here too, with preStart in overcast-cfn.yml.';
-
-const DATABASE_WORD = /sql|database|\bdb\b/i;
-
-/** Whether output is about a database or a cache, apart from the code that it quotes. */
-export function namesDatabase(output: readonly string[]): boolean {
-  return omitCodeFault(output).some((line) => DATABASE_WORD.test(line) || findServerName(line));
-}

@@ -80,10 +80,11 @@ export {
   endsWithUnreachableHost,
   missesWithheld,
   namesEmptyVariable,
+  omitCodeFault,
   showsProgramFault,
 } from './crash-evidence.ts';
 export { type ContainerDriver, createContainerDriver } from './driver.ts';
-export { MIGRATION_HINT, namesDatabase } from './empty-databases.ts';
+export { MIGRATION_HINT } from './empty-databases.ts';
 export type { ContainerEngine, ContainerProbes, TargetAccess } from './engine.ts';
 export {
   completeHostPort,

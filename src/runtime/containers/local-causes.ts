@@ -4,18 +4,11 @@ import { listUnsetVariables, showsSymptom } from '../../base/messages/index.ts';
 import { findRejectedSetting } from './address-settings.ts';
 import { findServerLimit } from './backing/server-limits.ts';
 import { listUsedStandIns } from './blame.ts';
-import {
-  explainsOutput,
-  isQuoted,
-  missesWithheld,
-  namesEmptyVariable,
-  showsProgramFault,
-} from './crash-evidence.ts';
+import { explainsOutput, isQuoted, missesWithheld, namesEmptyVariable } from './crash-evidence.ts';
 import {
   describeEmptyDatabase,
   listEmptyDatabases,
   MIGRATION_HINT,
-  namesDatabase,
   namesMigration,
 } from './empty-databases.ts';
 import { toStandIns } from './stand-ins.ts';
@@ -129,7 +122,6 @@ export function findLocalCause(
     findRejectedSetting(container, exit, task) ??
     findEmptyDatabase(container, exit, task) ??
     findMissingDependency(container, exit, task, hasExited, unshown) ??
-    findAddedServer(container, exit, task) ??
     findUnansweredCall(container, exit, task) ??
     findSurroundingsProblem(task, container, exit) ??
     findAddressRangeProblem(task, container, exit.logTail)
@@ -173,26 +165,6 @@ function findEmptyDatabase(
   return {
     text: describeEmptyDatabase(container),
     hint: MIGRATION_HINT,
-    isDoubt: true,
-  };
-}
-
-/** Nobody has stated that an empty server will do. It also lacks users, extensions and TLS. */
-function findAddedServer(
-  container: string,
-  { logTail, outOfMemory }: ContainerExit,
-  { local, owner }: ContainerTask,
-): LocalProblem | undefined {
-  const { serverVariables = [], servers = [] } = local?.[container] ?? {};
-  const isTolerated = servers.every(({ host }) => owner.tolerated?.includes(host));
-  if (serverVariables.length === 0 || isTolerated || outOfMemory) return undefined;
-  const names = [...serverVariables, ...servers.map(({ host }) => host)];
-  const isNamed = quoteError(logTail).some((line) => names.some((name) => line.includes(name)));
-  if (showsProgramFault(logTail, true) || !(isNamed || namesDatabase(quoteError(logTail))))
-    return undefined;
-  return {
-    text: `Container ${container} has an empty test server in ${serverVariables.join(', ')}, which can lack what its error asks for`,
-    hint: 'Prepare the server with preStart in overcast-cfn.yml, or pass the address of another with --secrets-file.',
     isDoubt: true,
   };
 }

@@ -16,6 +16,8 @@ export interface ObservedLine {
   readonly text: string;
   /** The part that a finding can have quoted already. */
   readonly quote: string;
+  /** Set if it shows a fault by itself. Any other line only adds to a failure. */
+  readonly isFailure?: true;
 }
 
 /** Replaces an earlier line, or with undefined, withdraws it. */

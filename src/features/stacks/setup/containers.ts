@@ -64,8 +64,8 @@ export function listSetupContainers(
       const options = { stackName: owner.stack.stackName, publish: '', images: {} };
       const { spec, local = {} } = supplyInputs(context, declared, options);
       const task = { spec, local };
-      const invented = listLacks(listInputs({ world, values }, task)).filter(
-        ({ isWithheld }) => !isWithheld,
+      const invented = listLacks(
+        listInputs({ world, values }, task).filter(({ origin }) => origin === 'invented'),
       );
       return task.spec.containers.map((configured) => {
         const { name: container } = configured;

@@ -1,13 +1,14 @@
 // Withdraws a setting that has failed, because an earlier step may have printed it.
 
 import { namesSetting, quoteError } from '../../../base/common/index.ts';
-import { listUnsetVariables } from '../../../base/messages/index.ts';
+import { isFailedRequest, listUnsetVariables } from '../../../base/messages/index.ts';
 import { findWantedScale } from '../../../deploy/containers/scaled-services.ts';
 import type { DeployContext } from '../../../deploy/planning/plan-stacks.ts';
 import type { ResultDocument } from '../../../output/result/index.ts';
 import { maskContainerOutput } from '../../../runtime/backends/containers/saved-output.ts';
 import {
   digestSetting,
+  endsWithUnreachableHost,
   findRejectedAddress,
   listNamedStandIns,
   nameAddressSettings,
@@ -69,6 +70,11 @@ export function findFailedPreStart(
   if (unset.length > 0)
     return {
       text: `${subject} lacks ${unset.join(', ')}, which the application may need too. Give its container a value`,
+      digests: [],
+    };
+  if (endsWithUnreachableHost(error) || error.some(isFailedRequest))
+    return {
+      text: `${subject} cannot connect to a server. Check the address that its container gets`,
       digests: [],
     };
   // A line that continues an error is indented.

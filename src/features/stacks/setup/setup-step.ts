@@ -161,18 +161,29 @@ export async function proposeSetup(
 }
 
 /** An application whose services work can still lack its pages, its load balancer or the image of a server, or call its live site. */
-export function proposeAfterSuccess(
+export async function proposeAfterSuccess(
   context: DeployContext,
   { targets, project, result }: FailedDeployment,
-): SetupStep | undefined {
+): Promise<SetupStep | undefined> {
   const { tx, known } = context;
   const { world } = tx.session('docker');
   const stacks = targets.flatMap((one) => findStack(world.engine, one.place, one.stackName) ?? []);
   const containers = listSetupContainers(world, stacks, tx.worlds, known);
-  // Beside a service with tasks, one without can be off on purpose.
-  const idle = listIdleServices(context, { world, containers }, []).filter(
-    (one) => !one.isForeseen,
+  const isIdle = result.stacks.some(({ services }) =>
+    services.some((one) => one.judgment === 'idle'),
   );
+  const removed =
+    isIdle && stacks.length === 0
+      ? await rehearse(context, targets, { assumeExisting: true })
+      : undefined;
+  const shown = removed
+    ? {
+        world: removed.world,
+        containers: listSetupContainers(removed.world, removed.stacks, tx.worlds, known),
+      }
+    : { world, containers };
+  // Beside a service with tasks, one without can be off on purpose.
+  const idle = listIdleServices(context, shown, []).filter((one) => !one.isForeseen);
   const last = targets.at(-1);
   return toSetupStep(
     project,

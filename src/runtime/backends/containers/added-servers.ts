@@ -4,7 +4,10 @@ import {
   type ContainerEntries,
   type ContainerEntry,
   createTestServer,
+  filterObjects,
   findServerName,
+  type JsonObject,
+  MASK,
   SERVERS,
   type TestServer,
 } from '../../../base/common/index.ts';
@@ -33,6 +36,8 @@ interface Address extends ServerVariable {
   readonly isOpen: boolean;
   /** The scheme, if the template or a withheld value states it. */
   readonly scheme: string | undefined;
+  /** The number of a cache's database, which keeps two uses apart. */
+  readonly index: string;
 }
 
 const TYPES = {
@@ -41,6 +46,9 @@ const TYPES = {
   cache: /^AWS::(ElastiCache::(CacheCluster|ReplicationGroup|ServerlessCache)|MemoryDB::Cluster)$/,
 } as const;
 type Kind = keyof typeof TYPES;
+const ADDRESS = /^([a-z][\w+:]*):\/\/(?:.*@)?([^/?]*?)(?::\w*)?(?:[/?]|$)/;
+const HIDDEN = /\{\{resolve:noecho:[^{}]*?(\w+)@\w+\}\}/g;
+const SERVER_IMAGE = /(?:^|\/)(postgres|mysql|mariadb|mongo|redis|valkey)(?::|@|$)/;
 
 /**
  * Returns what to add to the entry of each container.
@@ -62,7 +70,9 @@ export function proposeServers(
       .map((variable) => {
         const { value = '' } = values.find(({ name }) => name === variable.name) ?? {};
         const own = lacking.filter((one) => one.variable === variable.name);
-        return { ...variable, ...readAddress(variable, value, own) };
+        const written = definition.environment.find(({ name }) => name === variable.name)?.value;
+        const index = /^rediss?:\/\/[^/]+\/(\d+)/.exec(value)?.[1] ?? '';
+        return { ...variable, ...readAddress(variable, value, own, written), index };
       });
     const added = (Object.keys(TYPES) as Kind[])
       .flatMap((kind) =>
@@ -84,14 +94,21 @@ export function proposeServers(
   return Object.fromEntries(entries);
 }
 
-/** An invented password does not take a URL away from the sidecar or the service that it names. */
+/**
+ * An invented password does not take a URL away from the sidecar or the service that it names.
+ *
+ * @param written - The value in the task definition, which shows where a NoEcho parameter is
+ */
 function readAddress(
   { part }: ServerVariable,
-  value: string,
+  revealed: string,
   lacking: readonly ContainerInput[],
+  written = '',
 ): Pick<Address, 'isOpen' | 'scheme'> {
-  const [, scheme, host] =
-    /^([a-z][\w+:]*):\/\/(?:.*@)?([^/?]*?)(?::\w*)?(?:[/?]|$)/.exec(value) ?? [];
+  const words = lacking.flatMap(({ lack }) => lack?.name.split(' ') ?? []);
+  const marked = written.replace(HIDDEN, (_, name) => (words.includes(name) ? MASK : 'given'));
+  const value = marked.includes(MASK) ? marked : revealed;
+  const [, scheme, host] = ADDRESS.exec(value) ?? [];
   if (lacking.some(({ origin }) => origin === 'withheld')) return { isOpen: true, scheme };
   const invented = lacking.map(({ lack }) => lack?.placeholder?.value ?? value);
   if (part === 'host' || host === undefined || invented.some((text) => value.startsWith(text)))
@@ -125,7 +142,8 @@ function connectKind(
   return [...urls, ...parts.map((one) => ({ ...one, server: first.server }))].map((one) => ({
     name: one.name,
     server: one.server,
-    value: formatServerValue(one, one.server.engine, readTestServer(one.server), one.scheme),
+    value:
+      formatServerValue(one, one.server.engine, readTestServer(one.server), one.scheme) + one.index,
   }));
 }
 
@@ -148,10 +166,18 @@ function selectServer(
   return own ?? (shown && createTestServer(chooseServer(kind, shown)));
 }
 
+/** A stack can also run its database as a container. */
 function hasOwnServer({ worlds, project }: Context, { engine }: TestServer): boolean {
+  const kind = SERVERS[engine].kind as Kind;
   const deployed = listAllStacks(worlds).flatMap(({ model, deletedAtMs }) =>
-    deletedAtMs === null ? Object.values(model.resources).map(({ type }) => type) : [],
+    deletedAtMs === null ? Object.values(model.resources) : [],
   );
-  const pattern = TYPES[SERVERS[engine].kind as Kind];
-  return [...deployed, ...project.listTypes()].some((type) => pattern.test(type));
+  const isServer = ({ Image }: JsonObject): boolean => {
+    const name = findServerName(SERVER_IMAGE.exec(String(Image))?.[1] ?? '');
+    return name !== undefined && SERVERS[name].kind === kind;
+  };
+  return [...deployed, ...project.listResources()].some(
+    ({ type, properties }) =>
+      TYPES[kind].test(type) || filterObjects(properties['ContainerDefinitions']).some(isServer),
+  );
 }

@@ -17,7 +17,7 @@ import {
   TRUST_VOLUME,
 } from '../../containers/index.ts';
 import type { World } from '../../world/index.ts';
-import { isStackStopped, listAllStacks, toServerKey } from '../../world/index.ts';
+import { createLineWriter, isStackStopped, listAllStacks, toServerKey } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
 import type { DataServer } from './data-server.ts';
 import { createServerLauncher, untilAborted } from './launcher.ts';
@@ -54,6 +54,10 @@ export function createTestServerService(context: BackingContext): BackingService
         host,
       );
       if (server.user !== undefined) await logins.add(host, started, task);
+      if (task.local?.[container]?.serverVariables) {
+        const text = `${host} is an empty test server, in place of the one on AWS`;
+        createLineWriter(world, task.spec, `empty ${host}`)({ text, quote: text });
+      }
       return {
         provided: [host],
         hosts: [{ hostname: host, address: started.address }],

@@ -44,6 +44,7 @@ export function listInputs(context: Context, task: Task): readonly ContainerInpu
   );
   const lacking = [
     ...listWithheld(task),
+    ...listAddedServers(task),
     ...listInventedSecrets(context, task),
     ...listInventedValues(context.world, settings).map((lack) => toRow('invented', lack)),
   ];
@@ -97,6 +98,21 @@ function listWithheld({ local = {} }: Task): readonly ContainerInput[] {
   );
 }
 
+/** Nobody has stated that an empty server will do, so it explains what a placeholder would. */
+function listAddedServers({ local = {} }: Task): readonly ContainerInput[] {
+  return Object.entries(local).flatMap(([container, { serverVariables = [] }]) =>
+    serverVariables.map((variable) =>
+      toRow('server', {
+        container,
+        name: `the real server of ${variable}`,
+        reason: 'it got an empty test server',
+        hint: 'Prepare that server with preStart in overcast-cfn.yml, or give the variable another test value.',
+        placeholder: { kind: 'value', variable },
+      }),
+    ),
+  );
+}
+
 function listInventedSecrets({ values }: Context, task: Task): readonly ContainerInput[] {
   return task.spec.containers.flatMap((container) =>
     (values.listInvented?.(getHolder(task), container) ?? []).map(({ name, ...placeholder }) => ({
@@ -119,9 +135,8 @@ function listSupplied(
   settings: readonly TracedSetting[],
 ): readonly ContainerInput[] {
   const { name: container, environment, secrets } = definition;
-  const { testVariables = [], serverVariables = [] } = task.local?.[container] ?? {};
+  const { testVariables = [] } = task.local?.[container] ?? {};
   const findOrigin = (variable: string, valueFrom?: string): ContainerInput['origin'] => {
-    if (serverVariables.includes(variable)) return 'server';
     if (testVariables.includes(variable)) return 'user';
     if (valueFrom !== undefined)
       return values.isGiven?.(getHolder(task), valueFrom) ? 'user' : 'resource';

@@ -6,7 +6,7 @@ import { MINUTE_MS, SECOND_MS } from '../../../base/common/index.ts';
 import type { CheckEffect, DriverContext, TrackedTask } from '../context.ts';
 import type { ContainerProbes, TargetAccess } from '../engine.ts';
 import { isOmitted } from '../state.ts';
-import { isCheckedOnWrongPort } from '../tasks/exits.ts';
+import { isCheckedOnWrongPort, isRefusal } from '../tasks/exits.ts';
 import { describeCommandProbe, describeTargetProbe } from './results.ts';
 import { findRetryLoop } from './retry-loop.ts';
 import type { RetryLoop } from './state.ts';
@@ -173,10 +173,16 @@ async function runCommandCheck(
   if (result === undefined || result === 'timed-out') return result;
   const output = result.lines.join('\n');
   const readSockets = () => access.readSocketTable(task, name, closing);
+  const isRefusedAgain = async (): Promise<boolean> => {
+    const again = await engine.runHealthCheck(tracked, name);
+    return typeof again === 'object' && again.exitCode !== 0 && isRefusal(again.lines.join('\n'));
+  };
+  const isWrongPort =
+    result.exitCode !== 0 && (await isCheckedOnWrongPort(task, output, readSockets));
+  // The port can have opened after the check.
+  const isConfirmed = isWrongPort && (await isRefusedAgain());
   const failure =
-    result.exitCode === 0
-      ? undefined
-      : describeCommandProbe(name, output, await isCheckedOnWrongPort(task, output, readSockets));
+    result.exitCode === 0 ? undefined : describeCommandProbe(name, output, isConfirmed);
   context.emit(env, { type: 'probed', task: task.spec.task, check: name, failure });
   return undefined;
 }

@@ -24,6 +24,10 @@ export function hasMemoryLimit(task: ContainerTask, container: string): boolean 
   return memoryMebibytes !== undefined;
 }
 
+export function isRefusal(healthOutput: string): boolean {
+  return REFUSED.test(healthOutput);
+}
+
 /** If a listening container refuses its health check, the port is wrong, on AWS too. */
 export async function isCheckedOnWrongPort(
   task: ContainerTask,
@@ -31,7 +35,7 @@ export async function isCheckedOnWrongPort(
   readSocketTable: () => Promise<string>,
 ): Promise<boolean> {
   return (
-    REFUSED.test(healthOutput) &&
+    isRefusal(healthOutput) &&
     task.spec.containers.length === 1 &&
     hasListeningSocket(await readSocketTable())
   );

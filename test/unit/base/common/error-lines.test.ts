@@ -123,3 +123,12 @@ test('the subject of an error is kept, however long the trace that follows it', 
     { seed: 1 },
   );
 });
+
+test('a list that ends the output is shown from its heading', () => {
+  const list = [
+    'Invalid configuration:',
+    ...'ABCDE'.split('').map((name) => `  - ${name} is required`),
+  ];
+  assert.deepEqual(summarizeOutput(['starting', ...list], 3), list);
+  assert.deepEqual(summarizeOutput([...list, 'one', 'two', 'three'], 3), ['one', 'two', 'three']);
+});

@@ -1,6 +1,6 @@
 // The base is the control: it starts under the same conditions, and is known to work on AWS.
 
-import { quoteError } from '../../../../base/common/index.ts';
+import { findServerName, quoteError } from '../../../../base/common/index.ts';
 import { listUnsetVariables, REGISTRY_OUTAGE } from '../../../../base/messages/index.ts';
 import {
   getStartFailure,
@@ -11,7 +11,7 @@ import {
   endsWithUnreachableHost,
   listNamedStandIns,
   missesWithheld,
-  namesDatabase,
+  omitCodeFault,
   selectBlamedStandIns,
   showsProgramFault,
   type TaskStandIn,
@@ -37,6 +37,7 @@ type Start = Pick<ServiceStart, 'outcome' | 'obstacle' | 'failure' | 'standIns' 
 
 /** The exit codes of a program that is missing or not executable. */
 const PROGRAM_EXIT_CODES = [126, 127];
+const DATABASE_WORD = /sql|database|\bdb\b/i;
 /** How far a container got. */
 const STAGES = {
   build: 0,
@@ -156,6 +157,10 @@ function listSuspects(failure: StartFailure, { standIns }: Start): readonly Task
   if (STAGES[failure.kind] <= STAGES.start || PROGRAM_EXIT_CODES.includes(failure.exitCode ?? 0))
     return [];
   const blamed = selectBlamedStandIns(failure, standIns);
-  const isAboutData = namesDatabase(failure.output);
-  return standIns.filter((one) => blamed.includes(one) || (one.kind === 'database' && isAboutData));
+  const namesDatabase = omitCodeFault(failure.output).some(
+    (line) => DATABASE_WORD.test(line) || findServerName(line),
+  );
+  return standIns.filter(
+    (one) => blamed.includes(one) || (one.kind === 'database' && namesDatabase),
+  );
 }
