@@ -13,7 +13,7 @@ import { createPaint, type Paint } from './paint.ts';
 import { createRenderContext, type TextOptions } from './render-context.ts';
 import { renderRollout } from './rollout-text.ts';
 import { fitColumns, joinToWidth, pluralize, sanitizeText, type TableCell } from './text.ts';
-import { summarizeWarnings } from './verdict-text.ts';
+import { summarizeWarnings } from './verdict-caveats.ts';
 
 type ResourceChange = ChangeResult['ResourceChange'];
 

@@ -7,13 +7,8 @@ import { markAssumption, NOT_CHECKED } from './not-checked.ts';
 import { describeOutcomeOnAws, formatCriticalPath } from './prediction-text.ts';
 import { formatFindingTitle, selectEvidence } from './reports/summaries.ts';
 import { sanitizeText } from './text.ts';
-import {
-  explainVerdict,
-  formatCombinedVerdict,
-  isCollateral,
-  listCaveats,
-  toWords,
-} from './verdict-text.ts';
+import { listCaveats } from './verdict-caveats.ts';
+import { explainVerdict, formatCombinedVerdict, isCollateral, toWords } from './verdict-text.ts';
 
 const ASSUMPTIONS_SHOWN = 3;
 

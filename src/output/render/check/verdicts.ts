@@ -13,6 +13,7 @@ import type { TextOptions } from '../render-context.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { joinFirst, pluralize, sanitizeText, wrapText } from '../text.ts';
 import { describeUnchanged } from '../unchecked-changes.ts';
+import { listCaveats } from '../verdict-caveats.ts';
 import {
   colorHeading,
   colorOverallVerdict,
@@ -23,7 +24,6 @@ import {
   failsCheck,
   isCollateral,
   isRejected,
-  listCaveats,
   needsTotals,
 } from '../verdict-text.ts';
 import type { CheckOptions } from './problems.ts';

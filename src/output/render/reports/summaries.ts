@@ -5,7 +5,8 @@ import { formatSeverityCounts, groupBySeverity } from '../severities.ts';
 import { formatSourceLocation } from '../source-text.ts';
 import { sanitizeText } from '../text.ts';
 import { formatIsoDuration } from '../time-text.ts';
-import { describeFailedRemoval, formatRemarks, isRejected, listCaveats } from '../verdict-text.ts';
+import { listCaveats } from '../verdict-caveats.ts';
+import { describeFailedRemoval, formatRemarks, isRejected } from '../verdict-text.ts';
 
 /** Prefixes the title with the construct or logical ID unless it already contains it. */
 export function formatFindingTitle(finding: FindingResult): string {

@@ -14,6 +14,7 @@ import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { pluralize, wrapText } from '../text.ts';
 import { formatMinuteRange, formatShortDuration } from '../time-text.ts';
 import { describeUnchanged } from '../unchecked-changes.ts';
+import { listCaveats, summarizeConditions } from '../verdict-caveats.ts';
 import {
   colorHeading,
   colorOverallVerdict,
@@ -21,9 +22,7 @@ import {
   describeRuntime,
   explainVerdict,
   formatCombinedVerdict,
-  listCaveats,
   needsTotals,
-  summarizeConditions,
   summarizeStack,
 } from '../verdict-text.ts';
 
