@@ -85,3 +85,35 @@ test('trials of the affected stacks give the same findings, causes and fixes as 
     assert.ok(count <= listLastOperations().length);
   });
 });
+
+test('dropping a guessed link runs only the stacks that it reaches, and gives the same findings', (t) => {
+  const linked = {
+    sections: { Parameters: { ClusterName: { Type: 'String' } } },
+    service: { Cluster: { Ref: 'ClusterName' } },
+  };
+  const broken = JSON.stringify({
+    Resources: { Cluster: { Type: 'AWS::ECS::Cluster' }, ...createLogs({ RetentionInDays: 2 }) },
+    Outputs: { ClusterName: { Value: { Ref: 'Cluster' } } },
+  });
+  forEachSeed(Math.ceil(SEEDS / 100), (seed) => {
+    const { one, some } = createChooser(seed);
+    const [user, other, sound] = some([0, 1, 2], 3);
+    const services = new Map<number | undefined, LinkedService>([
+      [user, { ...linked, hangs: one([false, true]) }],
+      [other, one([{}, ...FAULTS.slice(0, 3)])],
+    ]);
+    const files = {
+      ...generateLinkedServices(3, (index) => services.get(index)),
+      'cluster.json': broken,
+    };
+    const check = (project: Files) => {
+      const { code, result } = checkProject(t, project);
+      assert.match(JSON.stringify(result.project), /linked by name/);
+      const count = listLastOperations().filter((name) => name === `web${sound}`).length;
+      return { count, outcome: { code, ...summarize(result) } };
+    };
+    const [partial, whole] = [check(files), check(preventSelection(files))];
+    assert.deepEqual(partial.outcome, whole.outcome);
+    assert.equal(partial.count, 2);
+  });
+});
