@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, test } from 'node:test';
 import { MOTO_IMAGE } from '../../src/runtime/backing/aws/moto.ts';
@@ -228,5 +228,26 @@ sm.put_secret_value(SecretId='session', SecretString='again')`;
     assert.doesNotMatch(readAll(join(cli.folder, '.overcast-cfn')), /PRIVATE KEY/);
     rmSync(env.XDG_STATE_HOME, { recursive: true });
     assert.equal(await run(2, 'TABLE t'), '46');
+  });
+
+  test('only the restored database answers at its name while the deployment runs', async (t) => {
+    const cli = createDockerCli(t);
+    await buildStandIn('postgres', 'postgres:15');
+    const deploy = (name: string, ...options: string[]) => {
+      const resources = `  Db:
+    Type: AWS::RDS::DBInstance
+    Properties: { DBInstanceIdentifier: ${name}, Engine: postgres, EngineVersion: '15', DBInstanceClass: db.t3.micro, AllocatedStorage: '20', MasterUsername: shop, MasterUserPassword: long-enough-1 }`;
+      const container = `EntryPoint: [sh, -c, "${KEEP_RUNNING}"], Environment: [{ Name: PGHOST, Value: !GetAtt Db.Endpoint.Address }]`;
+      cli.write('web.yml', buildTemplate('postgres:15', { container, resources }));
+      return succeed(cli, ['deploy web.yml --runtime docker', ...options].join(' '));
+    };
+    await deploy('first');
+    const [command = '', volume] = /restore-data ([\w-]+)/.exec(await deploy('second')) ?? [];
+    await succeed(cli, command);
+    const filters = `-f label=${toLabel(cli)} -f name=-data-`;
+    cli.write('servers.sh', `docker ps ${filters} --format '{{.Names}}' > servers\n`);
+    chmodSync(join(cli.folder, 'servers.sh'), 0o755);
+    await deploy('second', '--test ./servers.sh');
+    assert.equal(readFileSync(join(cli.folder, 'servers'), 'utf8').trim(), volume);
   });
 });

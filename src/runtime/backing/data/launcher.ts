@@ -64,6 +64,7 @@ export function createServerLauncher(context: BackingContext) {
     if (!early.delete(request.key) && !isRunning)
       progress.note?.(`Preparing ${request.image} for ${name}`, 'wait');
     if (request.credentials === undefined) early.add(request.key);
+    await removeDisplaced(context, request);
     if (request.server.tls === 'off')
       return startServer(host, { ...request, authority: undefined });
     const isPublic = hasPublicAuthority(host, request.server);
@@ -89,6 +90,20 @@ export function createServerLauncher(context: BackingContext) {
     latest.set(request.key, { settings, result });
     return result;
   };
+}
+
+/** A host name has one server. After `restore-data`, the previous one would get half of the connections. */
+async function removeDisplaced(
+  { host, world }: BackingContext,
+  { key, names }: Pick<ServerLaunch, 'key' | 'names'>,
+): Promise<void> {
+  const volumes = Object.values(world.docker).flatMap((one) =>
+    Object.entries(one.dataVolumes ?? {}),
+  );
+  for (const [other, { assignedTo, server }] of volumes) {
+    const hasName = server?.hostnames.some((name) => names.includes(name));
+    if (other !== key && assignedTo === null && hasName) await host.removeContainer?.(other);
+  }
 }
 
 /** Stops waiting, but not the work, which other tasks may be waiting for. */

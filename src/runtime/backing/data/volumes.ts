@@ -50,7 +50,8 @@ export function findVolumeKey(
 }
 
 /**
- * Gives a kept volume to a resource. Running tasks go on with the resource's previous volume.
+ * Gives a kept volume to a resource. Running tasks go on with the resource's previous volume
+ * until a server starts on the new one.
  *
  * @returns the key of that volume, which is now kept
  */
