@@ -31,7 +31,8 @@ export function listFixOffers(
     const isUndo = fixes.every((one) => one.code !== code || one.fix?.dropsChange);
     const [singular, plural] = isUndo ? ['undo', 'undos'] : ['fix', 'fixes'];
     const lead = `${size} ${size === 1 ? singular : plural} available`;
-    const option = codes.length === 1 ? ['--apply'] : ['--apply', code];
+    // With a base, --apply searches longer, and can find the fixes of other codes.
+    const option = codes.length === 1 && !result.base ? ['--apply'] : ['--apply', code];
     return `${lead}: ${repeatCommand(argv, option, terminal)}`;
   });
 }

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { listLastOperations } from '../../support/command.ts';
+import { listLastOperations, overcast } from '../../support/command.ts';
 import { checkProject, checkPullRequest, listNewCodes } from '../../support/generated-project.ts';
 import { toLinkedAssembly } from '../../support/linked-assembly.ts';
 import { generateLinkedServices, type LinkedService } from '../../support/linked-services.ts';
+import { createRepository } from './sample-repository.ts';
 
 const countOperations = (stack: string) =>
   listLastOperations().filter((name) => name === stack).length;
@@ -181,4 +184,22 @@ test('the search for a cause does not update a stack that its edit cannot reach'
   assert.equal(causes, 1);
   // The base of a blocked change is also examined, with both timings.
   assert.ok(blocked <= passing + 2, `${blocked} operations, and ${passing} for a passing change`);
+});
+
+test('a search that stops says so at its finding, and the printed --apply still works', (t) => {
+  const invalid = { task: { Memory: { Ref: 'Missing' } } };
+  const write = (...changes: LinkedService[]) =>
+    generateLinkedServices(4, (index) => [invalid, ...changes][index]);
+  const head = write(WRONG_SIZE, { service: { DesiredCount: -1 } });
+  const directory = createRepository(t, write(), head);
+  const args = ['check', '--base', 'HEAD', '--only-new'];
+  const { stdout } = overcast(args, directory);
+  assert.match(stdout, /search for the edit that causes this stopped at its limit/);
+  const [, option = ''] = /available: .*(--apply.*)/.exec(stdout) ?? assert.fail(stdout);
+  const applied = overcast([...args, ...option.split(' ')], directory);
+  assert.notEqual(
+    readFileSync(join(directory, 'web1.json'), 'utf8'),
+    head['web1.json'],
+    applied.stderr,
+  );
 });

@@ -129,7 +129,8 @@ export async function addCauses(
   const search = { ...change, trials, faults, edits, sourceEdits };
   const causes: Cause[] = [];
   const explained = new Map<FindingResult, FindingResult>();
-  const shown = request.foldsRepeats ? groupProblems(faults).map(([first]) => first) : faults;
+  const groups = request.foldsRepeats ? groupProblems(faults) : faults.map((one) => [one] as const);
+  const shown = groups.map(([first]) => first);
   const words = faults.map((one) => findMisspelledWord(one, edits, head));
   for (const [index, finding] of faults.entries()) {
     const word = words[index];
@@ -148,13 +149,14 @@ export async function addCauses(
   }
   for (const cause of causes)
     explained.set(cause.finding, await explainFinding(cause, causes, search));
+  const open = groups.filter(([first]) => trials.isExhausted && !explained.get(first)?.causedBy);
+  const limit = `The search for the edit that causes this stopped at its limit${request.foldsRepeats ? ', which --verbose raises' : ''}.`;
+  for (const finding of open.flat()) {
+    const known = explained.get(finding) ?? finding;
+    explained.set(finding, { ...known, hint: known.hint ? `${known.hint}\n${limit}` : limit });
+  }
   const annotated = annotateFindings(result, (one) => explained.get(one) ?? one);
-  const open = shown.filter((one) => trials.isExhausted && !explained.get(one)?.causedBy);
-  const limits = [...new Set(open.map(({ code }) => code))].map(
-    (code) => `The search for the edit that causes ${code} stopped at its limit of trials`,
-  );
-  const assumptions = [...result.assumptions, ...limits];
-  return { result: { ...annotated, assumptions }, interrupted: trials.interrupted };
+  return { result: annotated, interrupted: trials.interrupted };
 }
 
 /** Undoing whatever starts new tasks would hide such an outage, and leave its cause. */
