@@ -43,7 +43,7 @@ export function createProcessTerminal(): Terminal {
     env: process.env,
     script: process.argv[1],
     async readStandardInput() {
-      const { createInputSizeError, decodeText, MAX_INPUT_BYTES } = await import(
+      const { createInputSizeError, decodeText, MAX_INPUT_BYTES, requireDecoded } = await import(
         '../base/common/index.ts'
       );
       const chunks: Buffer[] = [];
@@ -53,7 +53,7 @@ export function createProcessTerminal(): Terminal {
         if (bytes > MAX_INPUT_BYTES) throw createInputSizeError('Standard input');
         chunks.push(chunk);
       }
-      return decodeText(Buffer.concat(chunks));
+      return requireDecoded(decodeText(Buffer.concat(chunks)), 'standard input');
     },
     hasInput,
     isPiped: () => process.getBuiltinModule('node:fs').fstatSync(0).isFIFO(),

@@ -235,7 +235,13 @@ export { listDefiniteCodes, matchesStatusCode } from './status-codes.ts';
 export { flattenText, joinParts, splitIntoParts } from './string-parts.ts';
 export { escapeSub, parseSub, parseSubArgument } from './sub-parser.ts';
 export { createTemporaryDirectory, createTemporaryDirectoryError } from './temporary-files.ts';
-export { decodeText, encodeTextLike } from './text-encoding.ts';
+export {
+  decodeText,
+  encodeTextLike,
+  hasNullLetters,
+  NULL_LETTERS,
+  requireDecoded,
+} from './text-encoding.ts';
 export type { EpochMs } from './time.ts';
 export {
   addMs,

@@ -1,4 +1,5 @@
 import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
+import { UserError } from './user-error.ts';
 
 /**
  * Decodes a user's file as UTF-8, or as the UTF-16 that its byte order mark names, and removes the
@@ -6,6 +7,21 @@ import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js
  */
 export function decodeText(bytes: Uint8Array): string {
   return legacyHookDecode(bytes as Uint8Array<ArrayBuffer>, 'utf-8');
+}
+
+/** Whether a text starts as UTF-16 does if it is decoded as UTF-8. Binary data does not. */
+export function hasNullLetters(text: string): boolean {
+  return /^\0?(?:[\t-~]\0){3}/.test(text);
+}
+
+export const NULL_LETTERS = 'it has null bytes between its letters';
+
+/** @throws UserError if the file was in UTF-16 without a byte order mark */
+export function requireDecoded(text: string, file: string): string {
+  if (!hasNullLetters(text)) return text;
+  throw new UserError('InvalidTarget', `Cannot read ${file}: ${NULL_LETTERS}`, {
+    hint: 'Save the file as UTF-8, or as UTF-16 with a byte order mark.',
+  });
 }
 
 /**

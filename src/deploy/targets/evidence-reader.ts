@@ -4,6 +4,7 @@ import {
   decodeText,
   MAX_INPUT_BYTES,
   reportInput,
+  requireDecoded,
   UserError,
 } from '../../base/common/index.ts';
 import { describeFileError } from './read-text.ts';
@@ -40,7 +41,7 @@ export function createEvidenceReader(
     const bytes = accessFile(file, () => readUpTo(file, remainingBytes));
     if (bytes === undefined) throw createError(file);
     remainingBytes -= bytes.length;
-    return decodeText(bytes);
+    return requireDecoded(decodeText(bytes), file);
   };
 }
 

@@ -4,6 +4,7 @@ import {
   isMisspelling,
   type JsonValue,
   reportInput,
+  requireDecoded,
   UserError,
 } from '../../base/common/index.ts';
 import {
@@ -31,7 +32,7 @@ export function readBytes(file: string, hint: string): Buffer {
 
 /** Like `readBytes`, for a file in UTF-8 or UTF-16. */
 export function readText(file: string, hint: string): string {
-  return noteText(decodeText(readBytes(file, hint)), file);
+  return noteText(requireDecoded(decodeText(readBytes(file, hint)), file), file);
 }
 
 /** Returns a question that names the template beside a missing file with nearly its name. */

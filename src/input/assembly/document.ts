@@ -5,6 +5,7 @@ import {
   type JsonObject,
   type JsonValue,
   type Path,
+  requireDecoded,
   type SourceSpan,
   UserError,
 } from '../../base/common/index.ts';
@@ -43,7 +44,7 @@ export function readAssemblyDocument(file: string): AssemblyDocument | undefined
 
 function readText(file: string): string | undefined {
   try {
-    return decodeText(readFileSync(file));
+    return requireDecoded(decodeText(readFileSync(file)), file);
   } catch (error) {
     const code = isError(error) && 'code' in error ? error.code : undefined;
     if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;

@@ -46,6 +46,7 @@ export function loadBaseProject(
   const choices: ProjectChoice[] = [];
   const files: ProjectFiles = copy?.files ?? {
     ...nameTemplate(listProjectFiles(directory), templates),
+    isEarlier: true,
     providePackage(folder) {
       if (isOutside(join(revision.root, revision.prefix, folder))) return;
       copyPackage(revision.root, root, join(revision.prefix, folder));

@@ -8,6 +8,7 @@ import {
   omitUndefined,
   type Path,
   reportInput,
+  requireDecoded,
   type SourceSpan,
   suggestName,
   UserError,
@@ -146,8 +147,9 @@ function readSource(file: string): string {
   if (!stats.isFile()) throw reject('it is not a file');
   if (stats.size > MAX_CONFIG_BYTES) throw reject('it is larger than 1 MB');
   try {
-    return decodeText(readFileSync(file));
+    return requireDecoded(decodeText(readFileSync(file)), file);
   } catch (cause) {
+    if (cause instanceof UserError) throw cause;
     throw reject(cause instanceof Error ? cause.message : String(cause), cause);
   }
 }

@@ -1,11 +1,18 @@
 import { posix } from 'node:path';
-import { isContainerServiceType, isObject, type Path, UserError } from '../../base/common/index.ts';
+import {
+  isContainerServiceType,
+  isObject,
+  NULL_LETTERS,
+  type Path,
+  UserError,
+} from '../../base/common/index.ts';
 import { mapInSteps, type Steps } from '../../base/host/index.ts';
 import { viewTemplate } from '../language/index.ts';
 import { SAVED_HEADER } from '../scenario/index.ts';
 import { listNestedReferences, parseTemplate, type Template } from '../template/index.ts';
 import { isAbsent } from './deploy/named-files.ts';
 import type { ProjectFiles } from './model.ts';
+import { readFileStart } from './read-file.ts';
 import { isTestData } from './test-data.ts';
 import { markUnread, readOrMark } from './unread.ts';
 
@@ -50,6 +57,16 @@ export function* findTemplates(
 ): Steps<readonly FoundTemplate[]> {
   const read = yield* mapInSteps(paths, (path): FoundTemplate[] => {
     const text = readOrMark(files, path);
+    if (isUndecodedTemplate(files, path))
+      return [
+        {
+          path,
+          template: undefined,
+          hasService: true,
+          hasTaskDefinition: false,
+          skipReason: undefined,
+        },
+      ];
     const isDeployed = deployed.has(path) && !files.unread.has(path);
     if (!isDeployed && (!RESOURCE_TYPE.test(text) || isAppSpec(text, path))) return [];
     if (text.startsWith(SAVED_HEADER)) return []; // It quotes the deployed templates.
@@ -120,6 +137,12 @@ function lacksChild(path: string, template: Template | undefined, files: Project
   return listLocalChildren(path, template).some(
     ({ file }) => !file.startsWith('../') && isAbsent(file, files),
   );
+}
+
+function isUndecodedTemplate(files: ProjectFiles, path: string): boolean {
+  if (files.unread.get(path)?.reason !== NULL_LETTERS) return false;
+  const start = readFileStart(files, path).replaceAll('\0', '');
+  return RESOURCE_TYPE.test(start) || TOP_LEVEL_RESOURCES.test(start);
 }
 
 function isMalformed({ template, skipReason }: FoundTemplate): boolean {

@@ -290,6 +290,8 @@ export interface ProjectFiles {
   readonly directory: string;
   /** The template that the user named. It is checked, whatever it contains and wherever it is. */
   readonly named?: readonly string[] | undefined;
+  /** Set for the copy of an earlier revision. */
+  readonly isEarlier?: true;
   /** Sorted. */
   readonly paths: readonly string[];
   /** Returns the decoded text, or undefined if the file is missing, too large or unreadable. */

@@ -1,5 +1,5 @@
-import { UserError } from '../../base/common/index.ts';
-import { join, mapInSteps, type Steps } from '../../base/host/index.ts';
+import { hasNullLetters } from '../../base/common/index.ts';
+import { mapInSteps, type Steps } from '../../base/host/index.ts';
 import type { ProjectChoice, ProjectFiles } from './model.ts';
 import { readFileStart } from './read-file.ts';
 
@@ -26,19 +26,10 @@ export function* scanFiles(
   return { paths, choices: [{ kind: 'template', subject, chosen: null, reason }] };
 }
 
-/** @throws UserError for a template that cannot be decoded, which a check must not pass over */
+/** Also selects a file that cannot be decoded, which a check must not pass over. */
 function hasMarker(files: ProjectFiles, path: string): boolean {
   const start = readFileStart(files, path);
-  if (MARKER.test(start)) return true;
-  if (!start.includes('\0') || !MARKER.test(start.replaceAll('\0', ''))) return false;
-  const shown = join(files.directory, path);
-  throw new UserError(
-    'InvalidTarget',
-    `Cannot read ${shown}: it has null bytes between its letters`,
-    {
-      hint: 'Save the file as UTF-8, or as UTF-16 with a byte order mark.',
-    },
-  );
+  return MARKER.test(hasNullLetters(start) ? start.replaceAll('\0', '') : start);
 }
 
 /** Generated data fills large directory trees with files of one extension. */

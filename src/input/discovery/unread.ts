@@ -5,11 +5,19 @@
 // app. Every other marked file is listed.
 
 import { parse as parseToml, TomlError } from 'smol-toml';
-import { isDotenvFile, type JsonValue, UserError } from '../../base/common/index.ts';
+import {
+  hasNullLetters,
+  isDotenvFile,
+  type JsonValue,
+  NULL_LETTERS,
+  requireDecoded,
+  UserError,
+} from '../../base/common/index.ts';
 import { isOutside, join, OUTSIDE_REASON, resolve, statSync } from '../../base/host/index.ts';
 import { parseData } from '../template/index.ts';
 import type { Project, ProjectChoice, ProjectFiles, UnreadFile } from './model.ts';
 import { FILE_BYTES_MAX, ignoreUnreadable, readFileStart } from './read-file.ts';
+import { isTestData } from './test-data.ts';
 
 export type ParsedSettings =
   | { readonly body: JsonValue; readonly unread?: undefined }
@@ -24,7 +32,11 @@ export function markUnread(files: Pick<ProjectFiles, 'unread'>, file: UnreadFile
   return file;
 }
 
-/** Returns an empty string for a binary file, and for one that it marks as unread. */
+/**
+ * Returns an empty string for a binary file, and for one that it marks as unread.
+ *
+ * @throws UserError if a text cannot be decoded. An earlier revision cannot be saved again, so its file is marked
+ */
 export function readOrMark(files: ProjectFiles, path: string): string {
   const text = files.read(path);
   if (text !== undefined) return text;
@@ -33,6 +45,10 @@ export function readOrMark(files: ProjectFiles, path: string): string {
     return '';
   }
   const start = readFileStart(files, path);
+  if (hasNullLetters(start) && !isTestData(path, files)) {
+    if (!files.isEarlier) requireDecoded(start, join(files.directory, path));
+    markUnread(files, { path, reason: NULL_LETTERS });
+  }
   if (start.includes('\0')) return '';
   markUnread(files, { path, reason: explainUnreadable(resolve(files.directory, path)) });
   return '';

@@ -15,6 +15,7 @@ import { openWorkspace } from '../../../../src/deploy/workspace/workspace.ts';
 import { applyFix } from '../../../../src/features/index.ts';
 import { runDeploy } from '../../../../src/features/stacks/deploy.ts';
 import { parseTemplate } from '../../../../src/input/template/index.ts';
+import { commitProject } from '../../../integration/check/sample-repository.ts';
 import { createAwsResponses } from '../../../support/aws-responses.ts';
 import { createTempDir, overcast } from '../../../support/command.ts';
 import { explainEvidence } from '../../../support/evidence-alone.ts';
@@ -194,3 +195,44 @@ for (const order of ['LE', 'BE'])
       assert.match(stdout + stderr, /web\.yml[\s\S]*UTF-8/);
     }
   });
+
+const FILES = {
+  'web.yml': TEMPLATE,
+  'deploy.sh':
+    'aws cloudformation deploy --template-file web.yml --stack-name web --parameter-overrides Count=2\n',
+  'overcast-cfn.yml': 'region: eu-west-1\n',
+  'in/values': '{ "Count": "2" }',
+  'in/story': stringify(NEEDS_MEMORY),
+  'in/log': 'CannotPullContainerError: not found\n',
+};
+const COMMANDS = {
+  'deploy.sh': 'check',
+  'overcast-cfn.yml': 'check',
+  'in/values': 'deploy web.yml --runtime simulation --parameters-file in/values',
+  'in/story': 'deploy web.yml --runtime simulation --scenario in/story',
+  'in/log': 'explain --evidence in/log',
+};
+
+for (const [index, [file, args]] of Object.entries(COMMANDS).entries())
+  test(`${file} in UTF-16 without a byte order mark is refused, and not passed over`, (t) => {
+    const bytes = index % 2 ? toUtf16(FILES[file]) : toUtf16(FILES[file]).swap16();
+    const directory = writeProjectFolder(t, { ...FILES, [file]: bytes });
+    const { code, stdout, stderr } = overcast(args.split(' '), directory);
+    assert.equal(code, 2);
+    assert.ok((stdout + stderr).includes(`${file}: it has null bytes`), stdout + stderr);
+  });
+
+test('the change that saves a file as UTF-8 passes, and binary files and test data stop nothing', (t) => {
+  const directory = commitProject(
+    writeProjectFolder(t, {
+      'web.yml': toUtf16(TEMPLATE),
+      'deploy.sh': toUtf16(FILES['deploy.sh']),
+      'bin/deploy': Buffer.from([0x7f, 0x45, 0x4c, 0x46, 2, 1, 1, 0, 0, 0]),
+      'test/fixtures/old.yml': toUtf16(TEMPLATE),
+    }),
+  );
+  for (const file of ['web.yml', 'deploy.sh']) writeFileSync(join(directory, file), FILES[file]);
+  const { code, stdout } = overcast(['check', '--base', 'HEAD', '--only-new'], directory);
+  assert.equal(code, 0, stdout);
+  assert.match(stdout, /update not checked/);
+});
