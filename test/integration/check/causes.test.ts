@@ -10,6 +10,7 @@ import {
   overcastJson,
 } from '../../support/command.ts';
 import { checkPullRequest, type Files } from '../../support/generated-project.ts';
+import { generateLinkedServices } from '../../support/linked-services.ts';
 import { check, createApp, createRepository, git } from './sample-repository.ts';
 
 const API = `Parameters:
@@ -102,6 +103,15 @@ describe('the cause of a new finding', () => {
       assertApplied(t, code, BASE, { 'api.yml': SOUND.replace(from, to) }, { 'api.yml': SOUND });
     });
   }
+
+  it('is undone at both ends of a port range, although one end would do', (t) => {
+    const base = generateLinkedServices(1);
+    const moved = base['shared.json'].replace(
+      /80(,\s+"ToPort": )80(,\s+"SourceSecurityGroupId")/,
+      (_, between, after) => `8080${between}8080${after}`,
+    );
+    assertApplied(t, 'TASK-CANNOT-REACH', base, { 'shared.json': moved }, base);
+  });
 
   it('is undone for a logical ID, and the new properties of the resource stay', (t) => {
     const addQueue = (text: string) => ({

@@ -140,7 +140,7 @@ export async function addCauses(
       continue;
     }
     if (!shown.includes(finding)) continue;
-    const cause = await findSolution(finding, edits, search);
+    const cause = await findCause(finding, search);
     const isKept = cause !== undefined && (await hasKeepingFix(finding, cause, result, change));
     const marked = await markRestoringFix(finding, edits, change);
     const completion = cause && (await findCompletion(finding, cause, search));
@@ -243,6 +243,22 @@ function describeFileUndo(
   const git = `git -C ${quoteShellWord(change.head.directory)} --literal-pathspecs`;
   const command = `${git} restore --source ${change.commit.slice(0, 12)} -- ${quoteShellWord(edit.path)}`;
   return { summary: `Restore ${file}`, reason, command };
+}
+
+/** The smallest undo can open what neither version opens, such as a port range with one old end. */
+async function findCause(
+  finding: FindingResult,
+  search: Search,
+): Promise<readonly FileEdit[] | undefined> {
+  const cause = await findSolution(finding, search.edits, search);
+  const path = cause?.[0]?.path;
+  if (cause === undefined || path === undefined) return cause;
+  const alike = listAlike(cause, search).filter((edit) => edit.path === path);
+  const whole = alike.filter((edit) => cause.some(({ line }) => Math.abs(edit.line - line) <= 1));
+  if (whole.length <= cause.length || !cause.every((edit) => whole.includes(edit))) return cause;
+  const { exposure } =
+    (await describeEdits(toFile(path, search), cause, listSecrets(search))) ?? {};
+  return exposure && (await search.trials.run(whole))?.solved.includes(finding) ? whole : cause;
 }
 
 /** Searches in one environment, and confirms the answer in all. If that fails, it searches in all. */
