@@ -177,6 +177,15 @@ for (const seed of listSeeds(TRAPS.length)) {
   });
 }
 
+test('a preStart that reaches no server is not withdrawn', async (t) => {
+  const { config, deploy } = openProject(t, PLAIN);
+  const command = ['sh', '-c', 'echo Error: getaddrinfo ENOTFOUND db.invalid; exit 1'];
+  writeFileSync(config, JSON.stringify({ containers: { web: { preStart: { command } } } }));
+  const text = (await deploy()).text.replace(/\s+/g, ' ');
+  assert.match(text, /The preStart at \S+ cannot connect to a server/);
+  assert.doesNotMatch(text, /Remove that entry/);
+});
+
 test('an address that a container rejects is withdrawn, unless the previous version works with it', async (t) => {
   const { cli, config, deploy } = openProject(t, { ...PLAIN, queriesFirst: true });
   const stated = 'images: [{ image: storefront, dockerfile: Dockerfile }]\n';

@@ -72,7 +72,9 @@ export function findFailedPreStart(
       text: `${subject} lacks ${unset.join(', ')}, which the application may need too. Give its container a value`,
       digests: [],
     };
-  if (endsWithUnreachableHost(error) || error.some(isFailedRequest))
+  const hasFailedRequest = endsWithUnreachableHost(error) || error.some(isFailedRequest);
+  // A server that rejects a login or a database name has been reached.
+  if (hasFailedRequest && findRejectedAddress(error) === undefined)
     return {
       text: `${subject} cannot connect to a server. Check the address that its container gets`,
       digests: [],
