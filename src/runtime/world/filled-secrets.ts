@@ -38,17 +38,25 @@ export function canFillSecret(
   reader: Stack | undefined,
   key?: string,
 ): boolean {
-  const { engine, base } = world;
-  const stacks = Object.values(engine.stacks);
-  const owner = stacks.find((stack) => listCreatedSecrets(stack).includes(arn));
+  const owner = findSecretOwner(world, arn);
   if (owner === undefined || reader === undefined) return false;
-  const isOwn = stacks
-    .map((stack) => listStackTree(engine, stack))
-    .some((tree) => tree.includes(owner) && tree.includes(reader));
-  const steps = base?.secrets?.[arn];
+  const isOwn = isOwnSecret(world, arn, reader);
+  const steps = world.base?.secrets?.[arn];
   if (!isOwn || steps === undefined) return !isOwn;
   const { name, isOpen } = describeSecret(world, owner, arn);
   return isOpen || findSecretStep(steps, key === undefined ? {} : { name, key }) !== undefined;
+}
+
+/** Whether the deployment of the reader's root stack also deploys the secret. */
+export function isOwnSecret(world: World, arn: string, reader: Stack): boolean {
+  const owner = findSecretOwner(world, arn);
+  return Object.values(world.engine.stacks)
+    .map((stack) => listStackTree(world.engine, stack))
+    .some((tree) => owner !== undefined && tree.includes(owner) && tree.includes(reader));
+}
+
+function findSecretOwner({ engine }: World, arn: string): Stack | undefined {
+  return Object.values(engine.stacks).find((stack) => listCreatedSecrets(stack).includes(arn));
 }
 
 /** `isOpen` is set if the template leaves the value empty, or marks it as a placeholder. */
