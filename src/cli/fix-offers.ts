@@ -22,6 +22,8 @@ export function listFixOffers(
   const fixes = listWritableFixes(result);
   const codes = listCodes(fixes);
   if (codes.length === 0) return listPlaceholderOffers(result, argv, terminal);
+  // With --apply, the check of a change searches longer, and can find the fixes of other codes.
+  const mayFindMore = result.project !== undefined && result.base !== undefined;
   return codes.map((code) => {
     const { size } = new Set(
       fixes
@@ -31,8 +33,7 @@ export function listFixOffers(
     const isUndo = fixes.every((one) => one.code !== code || one.fix?.dropsChange);
     const [singular, plural] = isUndo ? ['undo', 'undos'] : ['fix', 'fixes'];
     const lead = `${size} ${size === 1 ? singular : plural} available`;
-    // With a base, --apply searches longer, and can find the fixes of other codes.
-    const option = codes.length === 1 && !result.base ? ['--apply'] : ['--apply', code];
+    const option = codes.length === 1 && !mayFindMore ? ['--apply'] : ['--apply', code];
     return `${lead}: ${repeatCommand(argv, option, terminal)}`;
   });
 }
