@@ -89,7 +89,8 @@ test('DocumentDB needs TLS, its login and the bundle, and keeps its data until i
   assert.equal(await project.listVolumes(), '');
 });
 
-const SIGN_UP = `const transport = (options) => require('nodemailer').createTransport({ host: process.env.SMTP_HOST, auth: { user: 'a', pass: 'b' }, ...options });
+/** The lookup of a placeholder fails at once, as it would on a machine with a network. */
+const SIGN_UP = `const transport = (options) => require('nodemailer').createTransport({ host: process.env.SMTP_HOST, ...(!process.env.SMTP_HOST.endsWith('.test') && { dnsTimeout: 50 }), auth: { user: 'a', pass: 'b' }, ...options });
 await transport({ port: 587, requireTLS: true }).sendMail({ from: 'shop@example.com', to: 'node@example.com', text: 'first' });`;
 
 test('the step gives a container MongoDB and an inbox, which keep their data', async (t) => {

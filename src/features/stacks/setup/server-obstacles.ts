@@ -7,6 +7,7 @@ import {
   findMissingExtension,
   formatServerValue,
   isAddressVariable,
+  listNamedStandIns,
   readServerVariable,
   readTestServer,
   TRUST_PATH,
@@ -137,7 +138,11 @@ function findMailObstacle(facts: SetupFacts, container: SetupContainer): Obstacl
   const variables = [...definition.environment, ...definition.secrets]
     .flatMap(({ name }) => readServerVariable(name) ?? [])
     .filter(({ kind }) => kind === 'mail');
-  const isShown = selectOutput(facts, container).some((line) => showsSymptom(line, 'unsent-mail'));
+  const output = selectOutput(facts, container);
+  const isShown = output.some((line) => showsSymptom(line, 'unsent-mail'));
+  const isNamed = listNamedStandIns(standIns, output).some(({ variable }) =>
+    variables.some(({ name }) => name === variable),
+  );
   if (!isShown && (variables.length === 0 || !container.service)) return undefined;
   const hosts = listMailHosts(stack.place.region);
   const replaced = variables.filter((one) =>
@@ -151,7 +156,7 @@ function findMailObstacle(facts: SetupFacts, container: SetupContainer): Obstacl
   return {
     text: `Container ${definition.name} sends mail. A local inbox can keep it`,
     isGuess: !isShown,
-    isForeseen: !isShown,
+    isForeseen: !isShown && !isNamed,
     entries: [
       ...(hasInbox ? [] : [toServerEntry(container, 'mail')]),
       ...replaced.map((one) => ({

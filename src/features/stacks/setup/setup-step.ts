@@ -131,8 +131,9 @@ export async function proposeSetup(
     logs.some(({ lines }) => lines.some((line) => showsSymptom(line, 'missing-table')));
   if (!isLocal) return toSetupStep(project, scales, () => undefined);
   const isHidden = early.length + idle.filter(({ entries }) => entries).length > 0;
-  // An application whose test has passed lacks nothing that it needs.
-  const later = test?.status === 'passed' ? [] : listApplicationObstacles(facts, isHidden);
+  // An application that has passed its test, and keeps running, lacks nothing that it needs.
+  const works = test?.status === 'passed' && result.verdict !== 'undetermined';
+  const later = works ? [] : listApplicationObstacles(facts, isHidden);
   const { world: running } = tx.session('docker');
   const edges = listEdgeObstacles(
     running,
