@@ -2,7 +2,7 @@
 
 import { getAtPath, type JsonValue } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
-import { listAbsentVariables } from '../../runtime/backing/index.ts';
+import { listAbsentVariables } from '../../runtime/world/index.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 
 export function explainConditionalVariables({ findings, plan }: StackOutcome): readonly Finding[] {

@@ -12,12 +12,10 @@ import {
 import { replaceDynamicReferences } from '../../input/language/index.ts';
 import {
   canFillSecret,
-  collectTaskFaults,
   createEcsContext,
   describeSecret,
   findDeployedActor,
   getAccount,
-  isOwnSecret,
   type World,
 } from '../../runtime/world/index.ts';
 import { createDiagnosisContext } from '../outcomes/diagnosis-context.ts';
@@ -47,15 +45,7 @@ function checkStack(world: World, stack: Stack): readonly Finding[] {
   return Object.values(stack.resources).flatMap((resource) => {
     const { logicalId, physicalId } = resource;
     const service = context.state.services[physicalId as ServiceArn];
-    // If the tasks of the base run with the same keys, no step is left.
-    const isSettled = (arn: string): boolean =>
-      service !== undefined &&
-      isOwnSecret(world, arn, stack) &&
-      collectTaskFaults(context, [{ ...service, desiredCount: 1 }], ({ contents = '' }) =>
-        contents.includes(arn),
-      ).every((fault) => world.base?.disproved.includes(fault));
     const unfilled = fillable
-      .filter((arn) => !isSettled(arn))
       .map((arn) => ({
         arn,
         failures: service

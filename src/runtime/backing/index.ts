@@ -23,7 +23,6 @@ export {
   hasReleasedVolumes,
   listVolumes,
 } from './data/volumes.ts';
-export { listAbsentVariables } from './inputs/absent-variables.ts';
 export { isInventedInput } from './inputs/invented-values.ts';
 export {
   type ContainerInput,

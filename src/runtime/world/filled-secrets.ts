@@ -38,25 +38,20 @@ export function canFillSecret(
   reader: Stack | undefined,
   key?: string,
 ): boolean {
-  const owner = findSecretOwner(world, arn);
+  const { engine, base } = world;
+  const stacks = Object.values(engine.stacks);
+  const owner = stacks.find((stack) => listCreatedSecrets(stack).includes(arn));
   if (owner === undefined || reader === undefined) return false;
-  const isOwn = isOwnSecret(world, arn, reader);
-  const steps = world.base?.secrets?.[arn];
+  const isOwn = stacks
+    .map((stack) => listStackTree(engine, stack))
+    .some((tree) => tree.includes(owner) && tree.includes(reader));
+  const steps = base?.secrets?.[arn];
   if (!isOwn || steps === undefined) return !isOwn;
+  // Tasks of the base that run with the secret prove its contents, so no step is left.
+  if (base?.disproved.some((fault) => fault.startsWith('["missing"') && fault.includes(arn)))
+    return false;
   const { name, isOpen } = describeSecret(world, owner, arn);
   return isOpen || findSecretStep(steps, key === undefined ? {} : { name, key }) !== undefined;
-}
-
-/** Whether the deployment of the reader's root stack also deploys the secret. */
-export function isOwnSecret(world: World, arn: string, reader: Stack): boolean {
-  const owner = findSecretOwner(world, arn);
-  return Object.values(world.engine.stacks)
-    .map((stack) => listStackTree(world.engine, stack))
-    .some((tree) => owner !== undefined && tree.includes(owner) && tree.includes(reader));
-}
-
-function findSecretOwner({ engine }: World, arn: string): Stack | undefined {
-  return Object.values(engine.stacks).find((stack) => listCreatedSecrets(stack).includes(arn));
 }
 
 /** `isOpen` is set if the template leaves the value empty, or marks it as a placeholder. */

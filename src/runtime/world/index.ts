@@ -1,5 +1,6 @@
 /** The complete state of a run, as plain data. */
 
+export { listAbsentVariables } from './absent-variables.ts';
 export { findDeployedActor } from './actors.ts';
 export {
   findGivenImage,
@@ -32,7 +33,7 @@ export {
   isAbsentOnAws,
   isCreationAssumed,
 } from './existing-stacks.ts';
-export { canFillSecret, describeSecret, isOwnSecret, listBaseSecrets } from './filled-secrets.ts';
+export { canFillSecret, describeSecret, listBaseSecrets } from './filled-secrets.ts';
 export { bringStackBack, listRootStacks, resolveMoves, setStackAside } from './moved-stacks.ts';
 export {
   createLineWriter,

@@ -38,7 +38,7 @@ test('a stack that was never created holds no names, but the faults of its rever
   const history = [{ 'web.json': toTemplate(AUDIT), ...deploy('shop') }, deploy('store')];
   assert.equal((await checkLast(t, history)).code, 1);
   const reverted = await checkLast(t, [...history, deploy('shop')]);
-  assert.equal(reverted.code, 0);
+  assert.equal(reverted.code, 0, listNewCodes(reverted.result).join());
   assert.ok(reverted.result.diagnosis.some(({ code }) => code === 'BASE-FAILED'));
   const broken = { 'web.json': toTemplate(AUDIT).replace('"ENABLED"', '"DISABLED"') };
   const { result } = await checkLast(t, [...history, { ...deploy('shop'), ...broken }]);

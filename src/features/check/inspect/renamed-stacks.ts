@@ -15,9 +15,13 @@ import type { FindingSource } from './source.ts';
 
 /** Reports the data that stays behind in a stack which the change deploys under another name. */
 export const reportRenamedStacks: FindingSource = ({ all }) =>
-  all.flatMap(({ project, groups, getBaseStacks, facts }) => {
+  all.flatMap(({ project, groups, getBaseStacks, facts, parts }) => {
     // With an account, a name that matches no stack has its own finding.
     if (facts !== undefined) return [];
+    // A stack that did not deploy has no data.
+    const undeployed = parts
+      .flatMap(({ result }) => result.diagnosis)
+      .flatMap(({ code, stackName }) => (code === 'BASE-FAILED' ? stackName : []));
     const findings = groups.flatMap((group) => {
       const base = getBaseStacks?.(group) ?? [];
       const omit = (stacks: readonly StackTarget[], others: readonly StackTarget[]) =>
@@ -29,6 +33,7 @@ export const reportRenamedStacks: FindingSource = ({ all }) =>
               ? jsonEquals({ ...old.place }, { ...next.place })
               : old.renamedTo === next.stackName,
           )
+          .filter((old) => [old, next].every(({ stackName }) => !undeployed.includes(stackName)))
           .flatMap((old) => describeStores(old, next)),
       );
     });

@@ -5,9 +5,8 @@ import { memoizeWeakly } from '../../../base/common/index.ts';
 import type { StackModel } from '../../../input/language/index.ts';
 import { parseTemplate } from '../../../input/template/index.ts';
 import type { ContainerTask, UnavailableDependency } from '../../containers/index.ts';
-import { findStackResource } from '../../world/index.ts';
+import { findStackResource, listAbsentVariables } from '../../world/index.ts';
 import type { BackingContext } from '../context.ts';
-import { listAbsentVariables } from './absent-variables.ts';
 import { listInventedValues } from './invented-values.ts';
 import { type TracedSetting, traceSettings } from './traced-settings.ts';
 

@@ -39,8 +39,12 @@ test('each message of the catalog has one cause with any line breaks, indentatio
     const message = pick(entries[seed % entries.length]);
     const prefix = pick(PREFIXES);
     const lines: string[] = [];
-    for (let at = 0; at < message.length; at += lines.at(-1)?.length ?? 0)
-      lines.push(message.slice(at, at + 1 + nextInt(random, Math.min(60, message.length))));
+    for (let at = 0; at < message.length; at += lines.at(-1)?.length ?? 0) {
+      let end = at + 1 + nextInt(random, Math.min(60, message.length));
+      // A line that ends inside a number is a complete message with another number.
+      while (/^\d\d/.test(message.slice(end - 1))) end += 1;
+      lines.push(message.slice(at, end));
+    }
     const text = lines
       .filter((line) => line.trim())
       .map((line) => prefix + pick(['', '  ', '    ']) + line.trim())

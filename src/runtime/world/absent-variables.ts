@@ -1,7 +1,7 @@
 // Finds the variables that a condition of the template keeps from the containers of a task.
 
-import { getAtPath, isObject, type JsonValue } from '../../../base/common/index.ts';
-import type { ResourceModel } from '../../../input/language/index.ts';
+import { getAtPath, isObject, type JsonValue } from '../../base/common/index.ts';
+import type { ResourceModel } from '../../input/language/index.ts';
 
 const VARIABLE_LISTS = ['Environment', 'Secrets'];
 
