@@ -34,6 +34,7 @@ const IMAGES = Object.fromEntries(
     'degrades:1',
     'waits:1',
     'client:1',
+    'lookup:1',
     'no-user:1',
     'secret:1',
     'starved:1',
@@ -50,16 +51,18 @@ images:
   'sick:1': { healthcheck: fail }
 `;
 
+const DATABASE = 'db.c0ffee.us-east-1.rds.amazonaws.com';
+
 /** Containers of these images print a message and exit. */
 const EXIT_MESSAGES: { readonly [image: string]: string } = {
   'crash:1': 'fatal',
   'late:1': 'no database',
   'lock:1': 'another one has the lock',
   'client:1': 'Error: Unable to locate credentials',
+  'lookup:1': `${DATABASE}: no such host`,
 };
 
 const UNKNOWN_USER = 'unable to find user node: no matching entries in passwd file';
-const DATABASE = 'db.c0ffee.us-east-1.rds.amazonaws.com';
 
 /**
  * Exits or reports health shortly after a container starts. The first lock:1 container keeps
@@ -515,7 +518,7 @@ for (const { what, template, options = {} } of [
   {
     what: 'in a container that another one waits for',
     template: serviceTemplate('good:1', {
-      container: withJob('SAYS', `${DATABASE}: no such host`),
+      container: withJob('DB_HOST', DATABASE).replace('good:1', 'lookup:1'),
     }),
   },
   {
@@ -538,11 +541,11 @@ for (const { what, template, options = {} } of [
       );
       assert.deepEqual(
         result?.diagnosis.map(({ code }) => code),
-        ['ONLY-HERE'],
+        ['ONLY-HERE', 'VARIABLE-WITHHELD'],
       );
       assert.match(
         result?.diagnosis[0]?.hint ?? '',
-        /depends on db\.c0ffee\.\S+, which is not available locally: it is on AWS\./,
+        /depends on the value of DB_HOST, which is not available locally: it is withheld/,
       );
     },
   );

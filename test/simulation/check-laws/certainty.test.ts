@@ -315,7 +315,7 @@ describe('an export that is removed with its import', () => {
   });
 });
 
-test('a blocked check prints three entries, and one without a reason works with a note', (t) => {
+test('a failed check prints its entries with --verbose, and one without a reason works with a note', (t) => {
   const addLogs = (all) => {
     for (const name of 'ABCDE')
       all[`Logs${name}`] = resource('Logs::LogGroup', { RetentionInDays: 2 });
@@ -325,10 +325,10 @@ test('a blocked check prints three entries, and one without a reason works with 
     overcast(['check', '--base', 'HEAD', '--only-new', ...options], directory);
   const [short, full] = [run().stdout, run('--verbose').stdout];
   assert.deepEqual(
-    [short, full].map((text) => text.split('- finding:').length - 1),
-    [3, 5],
+    [short, full].map((text) => text.split('finding:').length - 1),
+    [0, 5],
   );
-  assert.match(short, /It takes 5 entries .* --verbose/);
+  assert.match(short, /--verbose prints an entry/);
   writeFiles(directory, { 'overcast-cfn.yml': /^accept:\n( .*\n)+/m.exec(full)[0] });
   const { code, stdout } = run();
   assert.equal(code, 0);
