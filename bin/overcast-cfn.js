@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 'use strict';
 
-// Loads the CLI bundle with a V8 code cache, because compilation is a third of a short run. Node.js
-// has a built-in cache only from 22.1. This file is CommonJS because starting the ES module loader
-// costs several milliseconds.
+// Loads the CLI bundle with a V8 code cache, because compilation is a third of a short run. The
+// built-in cache of Node.js would be the same for every command. This file is CommonJS because
+// starting the ES module loader costs several milliseconds.
 const fs = require('node:fs');
 const { dirname, isAbsolute, join, sep } = require('node:path');
 const { pathToFileURL } = require('node:url');
@@ -14,6 +14,7 @@ const { crc32 } = require('node:zlib');
 const BUNDLE = join(dirname(__dirname), 'dist/cli');
 const BUNDLE_URL = pathToFileURL(join(BUNDLE, 'main.js')).href;
 const EXIT_UNUSABLE = 2;
+const NODE_MIN = 26;
 const HEADER_BYTES = 8;
 const WRAPPER_START = Buffer.from('(function (exports, require, module, moduleUrl) {');
 const WRAPPER_END = Buffer.from('\n})');
@@ -29,7 +30,12 @@ const loaded = new Map();
 const compiled = new Map();
 let shared = Buffer.allocUnsafeSlow(1 << 21);
 
-if (fs.existsSync(join(BUNDLE, 'main.js'))) {
+if (Number.parseInt(process.versions.node, 10) < NODE_MIN) {
+  process.stderr.write(
+    `overcast-cfn needs Node.js ${NODE_MIN} or later, but this is ${process.version}\n`,
+  );
+  process.exitCode = EXIT_UNUSABLE;
+} else if (fs.existsSync(join(BUNDLE, 'main.js'))) {
   // Load these first: changing a V8 flag invalidates the code cache of Node's own modules.
   void [process.stdout, process.stderr];
   for (const id of ['node:os', 'node:tty', 'node:timers/promises']) require(id);
@@ -82,7 +88,7 @@ function compile(filename) {
 function readShared(file, before = 0, after = 0) {
   const descriptor = fs.openSync(file, 'r');
   try {
-    for (let end = before; ; ) {
+    for (let end = before; ;) {
       const count = fs.readSync(descriptor, shared, end, shared.length - after - end, null);
       if (count === 0) return shared.subarray(0, end + after);
       end += count;

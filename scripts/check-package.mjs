@@ -17,8 +17,9 @@ import {
 import { checkSamples } from './package/samples.mjs';
 import { checkJest, checkVitest } from './package/test-runners.mjs';
 
-/** The first is the oldest version that `engines` allows. */
-const NODE_VERSIONS = ['20.19.0', '22.23.3', '24.24.0'];
+/** The oldest version that `engines` allows, and the latest. */
+const NODE_VERSIONS = ['26.0.0', '26.15.1'];
+const OLDER_NODE = '24.24.0';
 const INSTALLED_BYTES_MAX = 50e6;
 const TEMPLATE = 'node_modules/overcast-cfn/templates/web-service.yml';
 const CDK_TYPES = join(ROOT, 'node_modules/aws-cdk-lib/core/lib/validation/validation.js');
@@ -81,7 +82,9 @@ for (const { reason } of outcomes.filter(({ status }) => status === 'rejected'))
 async function checkTarball(directory, file) {
   // The `node` package installs these with a script.
   const binary = `node-${process.platform}-${process.arch}`.replace('darwin-arm', 'bin-$&');
-  const nodes = NODE_VERSIONS.map((version) => `node-${version}@npm:${binary}@${version}`);
+  const nodes = [OLDER_NODE, ...NODE_VERSIONS].map(
+    (version) => `node-${version}@npm:${binary}@${version}`,
+  );
   await createProject(directory, FILES, ['--ignore-scripts', '--no-bin-links', file, ...nodes]);
   await checkSize(directory);
   await compile(directory);
@@ -90,7 +93,18 @@ async function checkTarball(directory, file) {
     assert.equal(await run(directory, node, ['--version']), `v${version}`);
     await checkInstallation(directory, node, 'node_modules/overcast-cfn/bin/overcast-cfn.js');
   }
+  await checkOlderNode(directory);
   await checkOptionalPeer(directory);
+}
+
+/** Without a refusal, a missing function of the runtime would fail only some inputs. */
+async function checkOlderNode(directory) {
+  const node = join(directory, `node_modules/node-${OLDER_NODE}/bin/node`);
+  const stderr = new RegExp(`needs Node.js ${Number.parseInt(NODE_VERSIONS[0], 10)} or later`);
+  const cli = ['node_modules/overcast-cfn/bin/overcast-cfn.js', 'validate', TEMPLATE];
+  await assert.rejects(run(directory, node, cli), { code: 2, stderr });
+  for (const program of ['program.js', 'cjs-app.cjs'])
+    await assert.rejects(run(directory, node, [program]), { stderr });
 }
 
 /** The Kubernetes client is neither bundled nor installed by default. */
@@ -105,7 +119,7 @@ async function checkOptionalPeer(directory) {
 
 /** Measures the disk space of the package and its dependencies, without the Node.js binaries. */
 async function checkSize(directory) {
-  const binaries = NODE_VERSIONS.map((version) => `node-${version}`);
+  const binaries = [OLDER_NODE, ...NODE_VERSIONS].map((version) => `node-${version}`);
   const modules = join(directory, 'node_modules');
   const names = readdirSync(modules).filter((name) => !binaries.includes(name));
   const total = (await run(modules, 'du', ['-skc', ...names])).split('\n').at(-1);

@@ -16,7 +16,7 @@ const SOURCES = [
 
 // npm's --engine-strict would also apply the narrower ranges of test packages that are not installed.
 const range = JSON.parse(readFileSync('package.json', 'utf8')).engines.node;
-if (!range.split(' || ').some(allowsThisNode)) {
+if (Number.parseInt(process.versions.node, 10) < Number(range.replace('>=', ''))) {
   console.error(
     `::error title=overcast-cfn::Node.js ${range} is required, but the runner has ${process.versions.node}. Add actions/setup-node before this step.`,
   );
@@ -38,14 +38,6 @@ console.log(`restore=${!isBuilt && !needsPackages}`);
 console.log(`key=overcast-cfn-${process.platform}-${hash.digest('hex')}`);
 const paths = ['dist', ...listRuntimePackages()].map((path) => resolve(path));
 console.log(['path<<END', ...paths, 'END'].join('\n'));
-
-/** Evaluates `^major.minor` or `>=major.minor`. No package is installed yet to do that. */
-function allowsThisNode(comparator) {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  const [firstMajor, firstMinor] = comparator.match(/\d+/g).map(Number);
-  if (major === firstMajor) return minor >= firstMinor;
-  return major > firstMajor && comparator.startsWith('>=');
-}
 
 /** Lists the directories of the dependencies in the lock file, without the build tools. */
 function listRuntimePackages() {

@@ -46,8 +46,6 @@ const V8_OPTIONS = [
   '--single-threaded-gc',
   '--no-turbo-inlining',
   '--always-sparkplug',
-  // Optimizes only functions that run seven times longer than by default. Later versions lack it.
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=500000'] : []),
 ];
 
 const args = process.argv.slice(2);
@@ -81,7 +79,7 @@ const shards = divideIntoShards(files, count, times).map((members, shard) => {
   const imports = [isExternal ? WATCHDOG : GIT_LAUNCHER, ...members]
     .map((file) => pathToFileURL(file.replace(/^(.*)\.ts$/, 'dist/lib/$1.js')))
     .map((url) => `import ${JSON.stringify(url)};\n`);
-  const entry = `${directory}/${shard}.js`; // Node.js 22 reads it as a glob pattern.
+  const entry = `${directory}/${shard}.js`; // Node.js reads it as a glob pattern.
   writeFileSync(entry, imports.join(''));
   return entry;
 });

@@ -5,6 +5,6 @@ set -euo pipefail
 
 tools=$(mktemp -d)
 trap 'rm -rf "$tools"' EXIT
-npm install --silent --no-audit --prefix "$tools" pnpm@12.31.0 aws-cdk@2.1149.0
+npm install --silent --no-audit --prefix "$tools" pnpm@12.31.0 aws-cdk@2.1152.0
 PATH="$tools/node_modules/.bin:$PATH" PYTHON_VENV=${CDK_VENV:-} \
-  "$(dirname "$0")/with-python.sh" "aws-cdk-lib==2.275.0 boto3==1.45.9 uv==0.13.15" "$@"
+  "$(dirname "$0")/with-python.sh" "aws-cdk-lib==2.275.0 boto3==1.45.15 uv==0.14.1" "$@"

@@ -6,7 +6,7 @@ set -euo pipefail
 
 conda_packages=(awscli=2.36.47)
 python_packages=('moto[server]==5.2.7' cfn-lint==1.64.0)
-npm_packages=(aws-cdk@2.1149.0)
+npm_packages=(aws-cdk@2.1152.0)
 
 with_conda=("$(dirname "$0")/with-conda.sh" "${conda_packages[@]}" --)
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/overcast-cfn

@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - run: npm ci --workspaces=false && node bin/overcast-cfn.js deploy templates/web-service.yml --runtime simulation
       - run: npm ci && npm test
       - run: npm run test:full

@@ -40,7 +40,7 @@ jobs:
     timeout-minutes: 110
     # The suites need Debian 12 and root. Their daemons cannot store images on the container's overlay.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --cgroupns=host --shm-size=2g --volume /tmp
     steps:
       - uses: actions/checkout@v7

@@ -30,7 +30,7 @@ socketserver.ThreadingTCPServer(("", 80), Handler).serve_forever()
 /** Returns the README's sample with a small Python server. */
 export function createServer(tasks = 1): DockerProject {
   const cwd = createDirectory();
-  write(cwd, 'app/Dockerfile', 'FROM python:3.13-slim\nCOPY app.py /\nCMD ["python", "/app.py"]\n');
+  write(cwd, 'app/Dockerfile', 'FROM python:3.15-slim\nCOPY app.py /\nCMD ["python", "/app.py"]\n');
   const template = WEB_SERVICE.replace(/(?<= Image: ).*/, 'registry.invalid/app:1');
   write(cwd, 'web.yml', template.replace(/(?<=DesiredCount: ).*/, String(tasks)));
   write(cwd, 'overcast-cfn.yml', 'images: [{ image: app, dockerfile: app/Dockerfile }]\n');

@@ -24,7 +24,7 @@ export async function bundleCli() {
     splitting: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     plugins: [
       straightImports(importCommands()),
       omitPackages(),

@@ -38,14 +38,15 @@ export async function bundleLibrary() {
 }
 
 function bundle(name, input) {
-  const { dependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
+  const { dependencies, engines } = JSON.parse(readFileSync('package.json', 'utf8'));
+  const nodeMin = engines.node.replace('>=', '');
   return build({
     ...input,
     outfile: join(OUTPUT, name),
     bundle: true,
     format: 'cjs',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     // chalk is published only as an ES module. dockerode is a development dependency, because
     // its unused dependencies would add a third to an installation.
     external: Object.keys(dependencies).filter((name) => name !== 'chalk'),
@@ -55,6 +56,8 @@ function bundle(name, input) {
     define: { 'import.meta.url': 'moduleUrl' },
     banner: {
       js: `'use strict';
+if (parseInt(process.versions.node) < ${nodeMin})
+  throw new Error('overcast-cfn needs Node.js ${nodeMin} or later, but this is ' + process.version);
 const moduleUrl = require('node:url').pathToFileURL(__filename).href;
 const { ${GLOBALS} } = globalThis;`,
     },

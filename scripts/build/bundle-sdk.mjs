@@ -35,7 +35,7 @@ export async function bundleSdk() {
     bundle: true,
     format: 'cjs',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     mainFields: ['module', 'main'],
     conditions: ['module'],
     supported: { 'dynamic-import': false },

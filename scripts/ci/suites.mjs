@@ -41,7 +41,7 @@ const QUICK = ['quick', 8, 'scripts/without-root.sh npm test'];
 
 export const GATE = [
   CODE,
-  ['python', 5, 'scripts/with-python.sh "ruff==0.17.8 mypy==2.5.0" scripts/check-python.sh'],
+  ['python', 5, 'scripts/with-python.sh "ruff==0.17.9 mypy==2.5.0" scripts/check-python.sh'],
   QUICK,
   ['slow', 25, 'scripts/without-root.sh npm test -- --part=gate'],
   ['tarball', 8, 'npm run test:package -- tarball'],

@@ -36,7 +36,7 @@ export async function checkJest(directory, tarball) {
     'test/globals.ts': "import { expect } from '@jest/globals';\nexpect({}).toStabilize();",
     'older.ts': OLDER_PROGRAM,
   };
-  const packages = ['jest@30.5.2', 'ts-jest@29.4.15', '@types/jest@30.0.0'];
+  const packages = ['jest@30.5.2', 'ts-jest@29.4.16', '@types/jest@30.0.0'];
   await createProject(directory, files, ['--ignore-scripts', tarball, ...packages, ...LINKED]);
   await runNode(
     directory,
@@ -53,8 +53,7 @@ export async function checkVitest(directory, tarball) {
   const imports = `import 'overcast-cfn/vitest';
 import { expect, test, vi as runner } from 'vitest';`;
   const files = { 'tsconfig.json': createTsconfig(), 'test/stack.test.ts': `${imports}\n${TESTS}` };
-  // Vitest 5 needs Node.js 22.
-  await createProject(directory, files, ['--ignore-scripts', tarball, 'vitest@4.1.12', ...LINKED]);
+  await createProject(directory, files, ['--ignore-scripts', tarball, 'vitest@5.1.2', ...LINKED]);
   await checkTests(directory, 'node_modules/vitest/vitest.mjs', 'run', '--reporter=json');
 }
 

@@ -86,7 +86,7 @@ async function writeValidator({ typeName, schema }: TypeFacts): Promise<Metafile
     minify: true,
     format: 'cjs',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     metafile: true,
   });
   return metafile;

@@ -1,4 +1,4 @@
-import { decompress } from 'fzstd';
+import { zstdDecompressSync } from 'node:zlib';
 import { assert, isObject, type JsonObject, type JsonValue } from '../../src/base/common/index.ts';
 
 /**
@@ -10,7 +10,7 @@ import { assert, isObject, type JsonObject, type JsonValue } from '../../src/bas
 export function readRegistrySchemas(program: Buffer): ReadonlyMap<string, JsonObject> {
   const [largest] = findFrames(program).toSorted((a, b) => b.length - a.length);
   assert(largest !== undefined, 'The validator must contain compressed data');
-  const schemas: JsonValue = JSON.parse(Buffer.from(decompress(largest)).toString('utf8'));
+  const schemas: JsonValue = JSON.parse(zstdDecompressSync(largest).toString('utf8'));
   assert(isObject(schemas), 'The largest frame must contain the schemas');
   return new Map(
     Object.entries(schemas).map(([typeName, schema]) => {

@@ -121,14 +121,11 @@ describe('the GitHub Action', () => {
 
   test('a Node.js that the package does not allow fails the first step with a hint', (t) => {
     const cwd = createTempDir(t);
-    writeFileSync(
-      join(cwd, 'package.json'),
-      JSON.stringify({ engines: { node: '^18.1 || >=100.1' } }),
-    );
+    writeFileSync(join(cwd, 'package.json'), JSON.stringify({ engines: { node: '>=100' } }));
     const script = join(ROOT, 'scripts/identify-action-build.mjs');
     const { status, stderr } = spawnSync(process.execPath, [script], { cwd, encoding: 'utf8' });
     assert.equal(status, 1);
-    assert.match(stderr, /^::error .*100\.1 is required.*actions\/setup-node/);
+    assert.match(stderr, /^::error .*100 is required.*actions\/setup-node/);
   });
 
   test('without a target, the base is a revision that stays text', (t) => {

@@ -71,7 +71,7 @@ test('each failed edit quotes only its own error', async (t) => {
   const template = readFileSync(join(ROOT, 'templates/tutorial/web.yml'), 'utf8');
   const { run } = openShell(t, {
     'web.yml': template.replaceAll('8080', '80'),
-    Dockerfile: 'FROM python:3.13-slim\nCOPY start.sh .\nCMD ["sh", "start.sh"]\n',
+    Dockerfile: 'FROM python:3.15-slim\nCOPY start.sh .\nCMD ["sh", "start.sh"]\n',
     'start.sh': 'exec python -m http.server 80\n',
   });
   const deploy = 'overcast-cfn deploy web.yml --runtime docker --dockerfile web=Dockerfile';

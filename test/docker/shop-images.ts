@@ -15,7 +15,7 @@ export async function buildShopImages(): Promise<void> {
     cpSync(wheels, context, { recursive: true });
     cpSync(join(ROOT, 'test/docker/stand-ins/python'), context, { recursive: true });
     await Promise.all([
-      buildStandIn(context, 'python:3.13-slim'),
+      buildStandIn(context, 'python:3.15-slim'),
       buildStandIn('postgres', 'postgres:16'),
       buildStandIn('redis', 'redis:7.0'),
       buildStandIn('moto', MOTO_IMAGE),

@@ -45,7 +45,7 @@ export function findServer(search: ServerSearch): ServerCommand | { readonly pro
   if (!program.endsWith('.js')) return { command: program, args: [], searchPath };
   const node = findProgram(listOnPath(NODE));
   return node === undefined
-    ? { problem: 'overcast-cfn needs Node.js 20.19 or later. Add "node" to the PATH of VS Code.' }
+    ? { problem: 'overcast-cfn needs Node.js 26 or later. Add "node" to the PATH of VS Code.' }
     : { command: node, args: [program], searchPath };
 }
 

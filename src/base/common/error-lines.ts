@@ -1,7 +1,5 @@
 // Finds the lines of a program's output that say why it crashed.
 
-import { escapeRegExp } from './escape-regexp.ts';
-
 const RUBY_EXCEPTION = /^\S+:\d+:in [`'].*?': \S/;
 const CRASH = [
   /^\[?(Uncaught )?[\w.$]*(Error|Exception)( \[\w+\])?(:|$)/, // Node.js, Python, Java
@@ -150,7 +148,7 @@ export function truncateOutput(lines: readonly string[], limit: number): string[
 export function namesSetting(error: readonly string[], name: string, value: string): boolean {
   const text = error.join('\n');
   const words = text.split(/\W+/).map((word) => (name.includes('_') ? word.toUpperCase() : word));
-  const quoted = new RegExp(`(['"\`=]|: )${escapeRegExp(value)}(['"\`,\\]]|\\s|$)`);
+  const quoted = new RegExp(`(['"\`=]|: )${RegExp.escape(value)}(['"\`,\\]]|\\s|$)`);
   return (
     value !== '' &&
     words.includes(name.includes('_') ? name.toUpperCase() : name) &&

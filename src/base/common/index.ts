@@ -32,7 +32,6 @@ export {
   summarizeOutput,
   truncateOutput,
 } from './error-lines.ts';
-export { escapeRegExp } from './escape-regexp.ts';
 export type { DetailedFailure, FailureDetail, FailureFormat, FailureParser } from './failure.ts';
 export { defineFailure, withBlockers, withDetail } from './failure.ts';
 export { findDeep } from './find-deep.ts';

@@ -51,7 +51,6 @@ export type ReadLog = Map<string, { readonly answer: unknown; readonly repeat: (
 
 const NONE: HostContext = {};
 let storage: AsyncLocalStorage<HostContext> | undefined;
-let activeCalls = 0;
 
 export function getContext(): HostContext {
   return storage?.getStore() ?? NONE;
@@ -60,14 +59,7 @@ export function getContext(): HostContext {
 /** Runs an action, and all that it starts, with a changed context. */
 export async function runInContext<T>(changes: HostContext, action: () => Promise<T>): Promise<T> {
   storage ??= new (process.getBuiltinModule('node:async_hooks').AsyncLocalStorage)();
-  activeCalls += 1;
-  try {
-    return await storage.run({ ...getContext(), ...changes }, action);
-  } finally {
-    activeCalls -= 1;
-    // Before Node.js 24, an enabled storage slows every promise of the process.
-    if (activeCalls === 0) storage.disable();
-  }
+  return storage.run({ ...getContext(), ...changes }, action);
 }
 
 /** Lets a synchronous action read files that are not the project's, such as those of Git. */

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import type { SecureContext } from 'node:tls';
 import { isError, UserError } from '../common/index.ts';
 
@@ -22,7 +22,7 @@ export function findCaBundle({ AWS_CA_BUNDLE: path }: NodeJS.ProcessEnv): CaBund
  */
 export function createTrust(bundle: CaBundle, keepsDefaults: boolean): SecureContext {
   const tls = process.getBuiltinModule('node:tls');
-  const ca = [...readCertificates(bundle), ...(keepsDefaults ? listDefaults(tls) : [])];
+  const ca = [...readCertificates(bundle), ...(keepsDefaults ? tls.getCACertificates() : [])];
   return tls.createSecureContext({ ca });
 }
 
@@ -41,14 +41,4 @@ function readCertificates({ path, setting }: CaBundle): readonly string[] {
   throw new UserError('InvalidOption', `${path} (${setting}) contains no PEM certificate`, {
     hint,
   });
-}
-
-/** `getCACertificates` is new in Node.js 22.15. */
-function listDefaults(tls: {
-  readonly rootCertificates: readonly string[];
-  getCACertificates?(): readonly string[];
-}): readonly string[] {
-  if (tls.getCACertificates) return tls.getCACertificates();
-  const extra = process.env['NODE_EXTRA_CA_CERTS'] ?? '';
-  return [...tls.rootCertificates, ...(existsSync(extra) ? [readFileSync(extra, 'utf8')] : [])];
 }

@@ -1,10 +1,4 @@
-import {
-  escapeRegExp,
-  isObject,
-  type JsonObject,
-  type JsonValue,
-  wrapInArray,
-} from '../../base/common/index.ts';
+import { isObject, type JsonObject, type JsonValue, wrapInArray } from '../../base/common/index.ts';
 import { ENGINE_FAILURES, type EngineFailure } from './failures.ts';
 import type { StackResource } from './model.ts';
 
@@ -60,7 +54,7 @@ function applies(
 /** `*` is a wildcard. */
 function matchesAny(patterns: JsonValue | undefined, text: string): boolean {
   return wrapInArray(patterns).some((pattern) => {
-    const pieces = String(pattern).split('*').map(escapeRegExp);
+    const pieces = String(pattern).split('*').map(RegExp.escape);
     return new RegExp(`^${pieces.join('.*')}$`).test(text);
   });
 }

@@ -1,12 +1,6 @@
 // Finds what a skipped stack still names after another stack of the command has deleted it.
 
-import {
-  asText,
-  escapeRegExp,
-  getAtPath,
-  isContainerServiceType,
-  parseObject,
-} from '../../base/common/index.ts';
+import { asText, getAtPath, isContainerServiceType, parseObject } from '../../base/common/index.ts';
 import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
 import type { StackResource } from '../../cloudformation/engine/index.ts';
 import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts';
@@ -70,7 +64,7 @@ function listDeleted({ ended, world, plan }: StackOutcome): readonly DeletedReso
     ({ stackName, logicalId, constructPath, physicalId, model, properties }) => {
       if (physicalId === null || !gone.includes(physicalId)) return [];
       const addresses = listAddresses({ model, properties }).filter((one) => !kept.includes(one));
-      const names = [physicalId.replace(/^https:.*\//, ''), ...addresses].map(escapeRegExp);
+      const names = [physicalId.replace(/^https:.*\//, ''), ...addresses].map(RegExp.escape);
       const name = new RegExp(`(?<![\\w-])(${names.join('|')})(?![\\w-])`, 'gi');
       const references = former.flatMap((one) => toSecretReference(one, name) ?? []);
       const label =
@@ -93,9 +87,9 @@ function toSecretReference(
 ): RegExp | undefined {
   const text = asText(SecretString) ?? '';
   if (type !== 'AWS::SecretsManager::Secret' || !text.match(name)) return undefined;
-  const ids = [physicalId, Name].flatMap((one) => asText(one) ?? []).map(escapeRegExp);
+  const ids = [physicalId, Name].flatMap((one) => asText(one) ?? []).map(RegExp.escape);
   const keys = Object.entries(parseObject(text) ?? {}).flatMap(([key, value]) =>
-    String(value).match(name) ? escapeRegExp(key) : [],
+    String(value).match(name) ? RegExp.escape(key) : [],
   );
   const key = `:SecretString:(${keys.join('|')})[:}]`;
   return new RegExp(

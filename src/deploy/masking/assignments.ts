@@ -1,7 +1,5 @@
 // Finds the values that a text assigns to given names. It needs no parser, so the text can be malformed.
 
-import { escapeRegExp } from '../../base/common/index.ts';
-
 /** The secrets of one text. */
 export interface FileSecrets {
   readonly values: readonly string[];
@@ -67,7 +65,7 @@ function toLiteral(value: string): readonly string[] {
 }
 
 function listAssignments(text: string, name: string): readonly Assignment[] {
-  const word = `(?<![\\w$-])${escapeRegExp(name)}(?![\\w-])`;
+  const word = `(?<![\\w$-])${RegExp.escape(name)}(?![\\w-])`;
   const read = ({ index, 0: key }: RegExpExecArray) => readValue(text, index, key);
   const direct = new RegExp(`${word}(?:${GAP}ParameterValue)?${QUOTE}[ \\t]*(?:[:?]?=|:)`, 'g');
   const keyAfter = new RegExp(`^${GAP}ParameterKey\\W+${word}`);

@@ -1,6 +1,6 @@
 // Masks secrets in a text, a source line, a diff, or any document that has them.
 
-import { escapeRegExp, MASK, maskOutput, maskValues } from '../../base/common/index.ts';
+import { MASK, maskOutput, maskValues } from '../../base/common/index.ts';
 import { type Fix, omitDiffHeaders, withholdEdits } from '../../base/findings/index.ts';
 import type { ResourceChange } from '../../cloudformation/change-sets/index.ts';
 import type { Secrets } from './find-secrets.ts';
@@ -24,7 +24,7 @@ export function maskCommand(command: string, secrets: Secrets): string {
   const choose = (texts: readonly string[]) =>
     texts
       .toSorted((a, b) => b.length - a.length)
-      .map(escapeRegExp)
+      .map(RegExp.escape)
       .join('|');
   const key = `\\b(?:${choose(names)})(?:,ParameterValue)?=`;
   const pattern = new RegExp(`(${key}["']?)(?:${choose(forms)})(?!\\w)`, 'g');

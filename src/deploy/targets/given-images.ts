@@ -1,11 +1,6 @@
 // Finds the containers whose image the command names, with an option or a parameter.
 
-import {
-  escapeRegExp,
-  isServerImage,
-  PLACEHOLDER_REGISTRY,
-  quoteShellWord,
-} from '../../base/common/index.ts';
+import { isServerImage, PLACEHOLDER_REGISTRY, quoteShellWord } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
 import { relative } from '../../base/host/index.ts';
 import type { ProjectFiles } from '../../input/discovery/index.ts';
@@ -192,7 +187,7 @@ export function listUnusedImageFindings(
   const list = `${candidates.slice(0, CANDIDATES_SHOWN).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
   return options
     .filter(
-      ({ name }) => !new RegExp(`"[Ii]mage\\w*":${escapeRegExp(JSON.stringify(name))}`).test(text),
+      ({ name }) => !new RegExp(`"[Ii]mage\\w*":${RegExp.escape(JSON.stringify(name))}`).test(text),
     )
     .map(({ name, option }) => {
       const advice =

@@ -11,8 +11,6 @@ import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { Backend } from '../../runtime/backends/backend.ts';
 import { listAllStacks, type World } from '../../runtime/world/index.ts';
 
-const NODE_MIN: readonly [number, number] = [20, 19];
-
 export async function runDoctor(
   workspace: Workspace,
   input: DoctorRequest,
@@ -66,12 +64,9 @@ function reportUnavailable(error: unknown): readonly DoctorItem[] {
   return [{ check: 'leftovers', ok: false, detail: error.message, hint: error.hint }];
 }
 
+/** The launcher and the library refuse an older version before this runs. */
 function checkNode(): DoctorItem {
-  const { node } = process.versions;
-  const [major = 0, minor = 0] = node.split('.').map(Number);
-  const ok = major > NODE_MIN[0] || (major === NODE_MIN[0] && minor >= NODE_MIN[1]);
-  const hint = `Install Node.js ${NODE_MIN.join('.')} or later.`;
-  return { check: 'node', ok, detail: `Node.js ${node}`, ...(ok ? {} : { hint }) };
+  return { check: 'node', ok: true, detail: `Node.js ${process.versions.node}` };
 }
 
 function checkSchemaPack(): DoctorItem {

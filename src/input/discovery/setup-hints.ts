@@ -2,7 +2,6 @@
 
 import { posix } from 'node:path';
 import {
-  escapeRegExp,
   filterObjects,
   getMember,
   type JsonValue,
@@ -94,7 +93,7 @@ export function readSetupHints(files: ProjectFiles): SetupHints {
       .toSorted((a, b) => a.split('/').length - b.split('/').length);
   const listValues = (variable: string): readonly string[] => {
     const assignment = new RegExp(
-      `^[ \\t#-]*(?:export )?["']?${escapeRegExp(variable)}(?:=|: +)["']?(?:\\$\\{\\w+:?-)?([^\\s"'#}]+)`,
+      `^[ \\t#-]*(?:export )?["']?${RegExp.escape(variable)}(?:=|: +)["']?(?:\\$\\{\\w+:?-)?([^\\s"'#}]+)`,
       'gm',
     );
     return [

@@ -1,7 +1,7 @@
 /** Decides whether a container's output connects its failure to something that is missing locally. */
 
 import type { ContainerDefinition } from '../../aws/task-runtime/index.ts';
-import { escapeRegExp, findErrorLines, quoteError } from '../../base/common/index.ts';
+import { findErrorLines, quoteError } from '../../base/common/index.ts';
 import {
   anyOf,
   isFailedRequest,
@@ -147,7 +147,7 @@ export function isQuoted(
 ): boolean {
   const { value = '' } = placeholder ?? {};
   if (!/[a-z]{3}/i.test(value)) return false;
-  const text = escapeRegExp(value);
+  const text = RegExp.escape(value);
   const quoted = new RegExp(`['"\`/.=_-]${text}(?![a-z\\d])|\\s${text}(:|$)`);
   return quoteError(output).some((line) => quoted.test(line));
 }

@@ -1,6 +1,6 @@
 // Keeps secrets and the values of an environment file out of a container's output.
 
-import { escapeRegExp, isDistinctive, MASK } from '../../base/common/index.ts';
+import { isDistinctive, MASK } from '../../base/common/index.ts';
 import { classifyVariable } from './classify.ts';
 
 export interface Variable {
@@ -86,7 +86,7 @@ function listBase64Forms(bytes: Buffer): readonly string[] {
 
 /** A color code, an escape or the option `-p` can precede a word. */
 function toWordPattern(words: readonly string[]): RegExp {
-  const choice = words.toSorted((a, b) => b.length - a.length).map(escapeRegExp);
+  const choice = words.toSorted((a, b) => b.length - a.length).map(RegExp.escape);
   const start = String.raw`(?<=^|[^A-Za-z\d]|\[[\d;]*m|\\[nrt]|%[\dA-F]{2}| -p)`;
   return new RegExp(`${start}(?:${choice.join('|')})(?![A-Za-z\\d])`, 'g');
 }
@@ -94,7 +94,7 @@ function toWordPattern(words: readonly string[]): RegExp {
 /** As `env`, JSON, YAML, Python and Ruby print a variable. */
 function toAssignmentPattern({ name, value }: Variable): RegExp {
   const text = value.trim().replace(/^(["'])(.+)\1$/, '$2');
-  const forms = [JSON.stringify(text).slice(1, -1), text].map(escapeRegExp).join('|');
-  const label = String.raw`(?<![A-Za-z\d_])${escapeRegExp(name)}${QUOTE} ?(?:=>|[:=]) ?${QUOTE}${QUOTE}`;
+  const forms = [JSON.stringify(text).slice(1, -1), text].map(RegExp.escape).join('|');
+  const label = String.raw`(?<![A-Za-z\d_])${RegExp.escape(name)}${QUOTE} ?(?:=>|[:=]) ?${QUOTE}${QUOTE}`;
   return new RegExp(String.raw`(${label})(?:${forms})(?![A-Za-z\d])`, 'g');
 }

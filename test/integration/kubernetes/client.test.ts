@@ -42,7 +42,7 @@ describe('Kubernetes client: configuration', () => {
   it('finds the package from any origin, and explains a missing or unusable one', (t) => {
     const origin = writeKubeconfig(t, '');
     assert.ok(new (loadClientPackage([origin, import.meta.url]).KubeConfig)());
-    const install = /npm install --save-dev @kubernetes\/client-node@1\.4\.0/;
+    const install = /npm install --save-dev @kubernetes\/client-node@2\.0\.3/;
     assert.throws(() => loadClientPackage([origin]), isUserError(/not installed/, install));
     const directory = join(dirname(origin), 'node_modules/@kubernetes/client-node');
     mkdirSync(directory, { recursive: true });

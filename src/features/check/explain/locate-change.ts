@@ -1,6 +1,6 @@
 // Points from a failed start to the lines of the change. It never quotes them: they can hold secrets.
 
-import { escapeRegExp, type SourceSpan } from '../../../base/common/index.ts';
+import type { SourceSpan } from '../../../base/common/index.ts';
 import type { ChangedFile } from '../../../input/discovery/index.ts';
 import { type ChangedLines, listChangedLines } from '../../../input/template/index.ts';
 import type { AffectedService, ChangedContainer } from '../select/affected-services.ts';
@@ -134,7 +134,7 @@ function explainWord(output: string, added: readonly AddedLine[]): LocatedChange
 }
 
 function toWordPattern(word: string): RegExp {
-  return new RegExp(`(?<!\\w)${escapeRegExp(word)}(?!\\w)`);
+  return new RegExp(`(?<!\\w)${RegExp.escape(word)}(?!\\w)`);
 }
 
 function pointAtHunk(files: readonly EditedFile[], hint: string): LocatedChange | undefined {

@@ -1,10 +1,6 @@
 // Reports the entries under `containers` in the configuration that match no container.
 
-import {
-  type ContainerPlace,
-  escapeRegExp,
-  listContainerKeys,
-} from '../../../base/common/index.ts';
+import { type ContainerPlace, listContainerKeys } from '../../../base/common/index.ts';
 import { readFootprint } from '../../../deploy/planning/stack-footprint.ts';
 import {
   describeUnusedEntry,
@@ -39,7 +35,7 @@ export const reportUnusedEntries: FindingSource = ({ first, all, base, interrupt
 
 /** Counts the stacks, logical IDs and `Name` properties that have a name. */
 function countDeclarations(name: string, stacks: readonly StackTarget[]): number {
-  const quoted = escapeRegExp(JSON.stringify(name));
+  const quoted = RegExp.escape(JSON.stringify(name));
   const text = JSON.stringify(
     stacks.map((stack) => ({
       Name: stack.stackName,

@@ -3,7 +3,6 @@
 import {
   asText,
   type Environment,
-  escapeRegExp,
   isContainerServiceType,
   runsAs,
   toEnvironmentKey,
@@ -96,7 +95,7 @@ export function usesStacks(models: readonly StackModel[], tree: readonly Stack[]
       values.some((value) => isGeneratedValue(value) && text.includes(value)) ||
       names.some((name) =>
         new RegExp(
-          `(ssm:|secretsmanager:|:parameter/?|:secret:|"(ValueFrom|shown)":")${escapeRegExp(name)}[":}]`,
+          `(ssm:|secretsmanager:|:parameter/?|:secret:|"(ValueFrom|shown)":")${RegExp.escape(name)}[":}]`,
         ).test(text),
       )
     );

@@ -1,6 +1,6 @@
 // The base is known to work. What its task and its source both had must still be in both.
 
-import { escapeRegExp, memoize, memoizeWeakly } from '../../../base/common/index.ts';
+import { memoize, memoizeWeakly } from '../../../base/common/index.ts';
 import { existsSync, isOutside } from '../../../base/host/index.ts';
 import { listProjectFiles } from '../files.ts';
 import { createSourceTest, toListedPath } from './image-source.ts';
@@ -120,5 +120,5 @@ function pairTerms<Item extends Term>(
 }
 
 function toPattern({ kind, value }: Term): string {
-  return kind === 'path' ? toPathPattern(value) : `\\b${escapeRegExp(value)}\\b`;
+  return kind === 'path' ? toPathPattern(value) : `\\b${RegExp.escape(value)}\\b`;
 }

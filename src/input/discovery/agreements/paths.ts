@@ -1,6 +1,5 @@
 // Compares the path of a health check with the routes in the source.
 
-import { escapeRegExp } from '../../../base/common/index.ts';
 import type { ContainerTerms, Disagreement, SourceChange, SourceLine } from './model.ts';
 import { listReplacements } from './replacement.ts';
 import { CATCH_ALL } from './source-lines.ts';
@@ -23,7 +22,7 @@ export function listSegments(path: string): readonly string[] {
 /** Matches every line and file name that can be a part of the route. */
 export function toPathPattern(path: string): string {
   const words = listSegments(path).map(
-    (word) => `\\b${escapeRegExp(word)}\\b|${escapeRegExp(word.slice(1))}Controller\\.cs`,
+    (word) => `\\b${RegExp.escape(word)}\\b|${RegExp.escape(word.slice(1))}Controller\\.cs`,
   );
   const root = [ROOT.source, '/(index|page)\\.'];
   return (words.length > 0 ? words : root).join('|');
@@ -44,7 +43,7 @@ export function findRoutes(
   const starts = [0];
   let found: readonly SourceLine[] = [];
   for (let end = 1; end <= segments.length; end++) {
-    const parts = starts.map((start) => escapeRegExp(segments.slice(start, end).join('/')));
+    const parts = starts.map((start) => RegExp.escape(segments.slice(start, end).join('/')));
     const part = `(${parts.join('|')})`;
     const literal = new RegExp(`(^|[\\s'"\`=^}])/${part}/?($|[\\s'"\`$;,?])`);
     const bare = new RegExp(`['"\`^:]${part}/?[\\s'"\`$]`);
@@ -70,7 +69,7 @@ export function comparePath(
   const { before, after, added, removed } = change;
   const [from, to] = [listSegments(old), listSegments(next)];
   const fresh = to.filter((word) => old === next || !from.includes(word));
-  const parameter = new RegExp(`/${escapeRegExp(to.at(-2) ?? ' ')}/[:{<*]`);
+  const parameter = new RegExp(`/${RegExp.escape(to.at(-2) ?? ' ')}/[:{<*]`);
   if (after.some(({ text }) => CATCH_ALL.test(text) || parameter.test(text))) return undefined;
   if (fresh.some((word) => isPassed(word, container))) return undefined;
   const agreed = findRoutes(from, before);
@@ -119,7 +118,7 @@ function findLostRoute(
 
 /** Whether the task configures a path that has the segment. */
 function isPassed(segment: string, { command, terms }: ContainerTerms): boolean {
-  const path = new RegExp(`[" =]/([\\w/-]*/)?${escapeRegExp(segment)}\\b`);
+  const path = new RegExp(`[" =]/([\\w/-]*/)?${RegExp.escape(segment)}\\b`);
   return path.test(command) || terms.some(({ role }) => path.test(role));
 }
 
@@ -129,6 +128,6 @@ function mentions({ text, path }: SourceLine, words: readonly string[]): boolean
 
 /** Without a route, the image's own health check shows what a library serves. */
 function findProbe(path: string, lines: readonly SourceLine[]): SourceLine | undefined {
-  const url = new RegExp(`//(localhost|127\\.0\\.0\\.1)[^/\\s]*${escapeRegExp(path)}(?![\\w/.-])`);
+  const url = new RegExp(`//(localhost|127\\.0\\.0\\.1)[^/\\s]*${RegExp.escape(path)}(?![\\w/.-])`);
   return lines.find(({ text }) => url.test(text));
 }

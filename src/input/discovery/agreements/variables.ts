@@ -1,6 +1,5 @@
 // Compares the name of a container's variable with the names that the source reads.
 
-import { escapeRegExp } from '../../../base/common/index.ts';
 import type { ContainerTerms, Disagreement, SourceChange, SourceLine } from './model.ts';
 import { listReplacements } from './replacement.ts';
 
@@ -41,12 +40,12 @@ export function compareVariable(
 }
 
 function select(lines: readonly SourceLine[], name: string): readonly SourceLine[] {
-  const word = new RegExp(`\\b${escapeRegExp(name)}\\b`);
+  const word = new RegExp(`\\b${RegExp.escape(name)}\\b`);
   return lines.filter(({ text }) => word.test(text));
 }
 
 function reads({ text, path }: SourceLine, name: string): boolean {
-  const word = `${escapeRegExp(name)}\\b`;
+  const word = `${RegExp.escape(name)}\\b`;
   // In these languages, a dollar sign starts a variable of the program.
   const isExpanded =
     !/\.([cm]?[jt]sx?|php)$/.test(path) && new RegExp(`\\$\\{?\\??${word}`).test(text);
@@ -61,14 +60,14 @@ function reads({ text, path }: SourceLine, name: string): boolean {
 
 /** A distinctive name also counts as a string or as a key of a settings schema. */
 function mayRead(line: SourceLine, name: string): boolean {
-  const word = escapeRegExp(name);
+  const word = RegExp.escape(name);
   const key = new RegExp(`['"]${word}['"]|^${word}(,?$|:(?!.*env))`);
   return reads(line, name) || (/[A-Z]_|__/.test(name) && key.test(line.text));
 }
 
 function isOptional({ text, following = '' }: SourceLine, name: string): boolean {
   const fallback = new RegExp(
-    `${escapeRegExp(name)}(:(?!\\?)|-|=|['"], ?\\S|['"]\\) ?\\{)|^(ENV|ARG) `,
+    `${RegExp.escape(name)}(:(?!\\?)|-|=|['"], ?\\S|['"]\\) ?\\{)|^(ENV|ARG) `,
   );
   const isTested = OPTIONAL.test(text) || /^\s*(if\b|\|\||\?|\.\w*or)/.test(following);
   return (

@@ -10,7 +10,6 @@ import type {
 import {
   containsWord,
   type EnvironmentKey,
-  escapeRegExp,
   parseEnvironmentKey,
   toWords,
 } from '../../../base/common/index.ts';
@@ -114,7 +113,7 @@ function guardContainer(
     if (parts.length === 0) return word;
     hasLiveCommand = true;
     const hide = (text: string): string =>
-      text.replace(new RegExp(parts.map(escapeRegExp).join('|'), 'gi'), WITHHELD);
+      text.replace(new RegExp(parts.map(RegExp.escape).join('|'), 'gi'), WITHHELD);
     const rest = hide(word);
     return hide(readText(rest)) !== readText(rest) ? rest.replace(PLACEHOLDER, WITHHELD) : rest;
   };

@@ -4,7 +4,7 @@ import type { KubeConfig } from '@kubernetes/client-node';
 import { isError, UserError } from '../../../base/common/index.ts';
 
 const PACKAGE = '@kubernetes/client-node';
-const INSTALL = `npm install --save-dev ${PACKAGE}@1.4.0`;
+const INSTALL = `npm install --save-dev ${PACKAGE}@2.0.3`;
 
 /** The part of the `ws` package that is used. */
 export interface WebSocket extends EventEmitter {
@@ -44,7 +44,7 @@ export function loadClientPackage(
     throw new UserError(
       'EngineUnavailable',
       `The installed ${PACKAGE} cannot be loaded in Node.js ${process.versions.node}: ${reason}`,
-      { hint: `Run "${INSTALL}". It needs Node.js 20.19, or 22.12 or later.`, cause },
+      { hint: `Run "${INSTALL}".`, cause },
     );
   }
   throw new UserError(

@@ -1,7 +1,7 @@
 // Lets the example of a settings file stand in for the file, which stays missing in the project.
 
 import { basename, extname, sep } from 'node:path';
-import { type Environment, escapeRegExp } from '../../../../base/common/index.ts';
+import type { Environment } from '../../../../base/common/index.ts';
 import { join, realpathSync } from '../../../../base/host/index.ts';
 import type { ExampleFile } from '../../../../deploy/project/supplied.ts';
 import type { AppHints } from '../../../../input/discovery/index.ts';
@@ -23,7 +23,7 @@ export function chooseExample(
     kind === 'path' ? open.filter(({ path }) => join(realpathSync(root), path) === name) : [],
   );
   const isNamed = ({ path }: ExampleFile) => {
-    const [name, stem] = [basename(path), basename(path, extname(path))].map(escapeRegExp);
+    const [name, stem] = [basename(path), basename(path, extname(path))].map(RegExp.escape);
     return new RegExp(`(?<![\\w.-])${name}\\b|module (named )?'([^']*[/.])?${stem}'`).test(error);
   };
   // An error that asks for a variable often mentions `.env` too.

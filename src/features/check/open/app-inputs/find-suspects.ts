@@ -1,6 +1,5 @@
 // Decides which of the inputs that a CDK app did not find can have made it fail.
 
-import { escapeRegExp } from '../../../../base/common/index.ts';
 import { type AppInput, isSameInput } from '../../../../deploy/project/supplied.ts';
 import { listRequestedNames } from '../../../../deploy/targets/cdk/missing-input.ts';
 import type { Miss } from '../../../../deploy/targets/cdk/observer.ts';
@@ -39,7 +38,7 @@ export function canSupply({ kind, name }: AppInput): boolean {
 }
 
 export function mentions(text: string, word: string): boolean {
-  return new RegExp(`(?<![\\w/-])${escapeRegExp(word)}(?![\\w/-]|\\.\\w)`).test(text);
+  return new RegExp(`(?<![\\w/-])${RegExp.escape(word)}(?![\\w/-]|\\.\\w)`).test(text);
 }
 
 /** Lists the inputs that the error names. For a library's reads, the name must be unmistakable. */
@@ -82,7 +81,7 @@ export function listRequired(misses: readonly Miss[], source: string): readonly 
     if (isOwn && judgeNeed(name, source) === 'required') return true;
     if (!isOwn || isSwitchName(name)) return false;
     const listEnds = (start: string) =>
-      [...source.matchAll(new RegExp(`${start}${escapeRegExp(name)}(?=(\\W[^]{0,80}))`, 'g'))].map(
+      [...source.matchAll(new RegExp(`${start}${RegExp.escape(name)}(?=(\\W[^]{0,80}))`, 'g'))].map(
         ([, end = '']) => end,
       );
     const direct = listEnds(DIRECT_READ);
@@ -97,7 +96,7 @@ export function listRequired(misses: readonly Miss[], source: string): readonly 
 /** Whether the source claims that the input is set, or the app can hardly do without it. */
 export function isEssential({ name }: AppInput, source: string): boolean {
   const isAsserted = new RegExp(
-    `\\b${escapeRegExp(name)}(["'][\\])])?(!(?!=)| as string\\b(?! *\\|))`,
+    `\\b${RegExp.escape(name)}(["'][\\])])?(!(?!=)| as string\\b(?! *\\|))`,
   ).test(source);
   return (
     isAsserted ||

@@ -1,6 +1,5 @@
 // Judges from the source of a CDK app whether it can do without an input.
 
-import { escapeRegExp } from '../../../../base/common/index.ts';
 import type { AppInput } from '../../../../deploy/project/supplied.ts';
 
 /** The text around the name of an input. */
@@ -26,7 +25,7 @@ const DIRECT_NAME =
   /(?:env\.|(?:env|environ|environ\.get)[([]\s*["'])(\w+)|(?:etContext|get_context)\(\s*["']([\w:.-]+)|\b([A-Z][A-Z\d_]{2,})\b/g;
 
 function listReads(name: string, source: string): readonly Read[] {
-  const pattern = new RegExp(`(?<![\\w-])${escapeRegExp(name)}(?![\\w-])`, 'g');
+  const pattern = new RegExp(`(?<![\\w-])${RegExp.escape(name)}(?![\\w-])`, 'g');
   return [...source.matchAll(pattern)].flatMap(({ index }) => {
     const before = source.slice(Math.max(0, index - 2000), index);
     const after = source.slice(index + name.length, index + 6000);
@@ -64,7 +63,7 @@ function judgeRead(name: string, read: Read, source: string, models: readonly Re
   if (/\btry:\s+.*$/.test(before)) return 'optional';
   const call = CALL_START.exec(before.slice(-100))?.[1];
   if (call !== undefined) {
-    const hasDefault = new RegExp(`\\b${escapeRegExp(name)}["']?: ["'\\d]`).test(source);
+    const hasDefault = new RegExp(`\\b${RegExp.escape(name)}["']?: ["'\\d]`).test(source);
     const isAlike = models.some((model) => describeCall(model) === describeCall(read));
     const hasMore = /^.,(?! ?(""|''|None))/.test(after);
     if (!PLAIN_CALL.test(call) && (isAlike || (!hasMore && isStrictFunction(call, source))))
@@ -84,7 +83,7 @@ function judgeRead(name: string, read: Read, source: string, models: readonly Re
 
 /** The first test of the variable that holds the value decides. */
 function judgeAlias(alias: string, code: string): Need | undefined {
-  return [...code.matchAll(new RegExp(`\\b${escapeRegExp(alias)}\\b`, 'g'))]
+  return [...code.matchAll(new RegExp(`\\b${RegExp.escape(alias)}\\b`, 'g'))]
     .map(({ index }) => {
       const rest = code.slice(index + alias.length).replace(/^\?\.trim\(\)/, '');
       const hasFallback = /^ (\?|&&|\|\||or\b)/.test(rest);
@@ -150,7 +149,7 @@ export function listDemanded(source: string, proven: readonly AppInput[]): reado
     for (const { before } of listReads(name, source)) {
       const call = CALL_START.exec(before.slice(-100))?.[0];
       const others = call
-        ? source.matchAll(new RegExp(`${escapeRegExp(call)}([\\w:.-]+)`, 'g'))
+        ? source.matchAll(new RegExp(`${RegExp.escape(call)}([\\w:.-]+)`, 'g'))
         : [];
       for (const [, other = ''] of others) kinds.set(other, kind);
     }

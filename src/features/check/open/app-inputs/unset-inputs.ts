@@ -1,6 +1,6 @@
 // An app can succeed without an input, and write `undefined` or `None` into a stack instead.
 
-import { escapeRegExp, type Origin } from '../../../../base/common/index.ts';
+import type { Origin } from '../../../../base/common/index.ts';
 import { type AppInput, isSameInput, type Supplied } from '../../../../deploy/project/supplied.ts';
 import { readMisses } from '../../../../deploy/targets/cdk/observer.ts';
 import type { StackTarget } from '../../../../deploy/targets/targets.ts';
@@ -59,6 +59,6 @@ function isLiteral([, before, word, after]: RegExpMatchArray, source: string): b
 
 /** Lists the expressions that the source inserts after a text. */
 function listInsertions(lead: string, source: string): readonly string[] {
-  const pattern = new RegExp(`${escapeRegExp(lead)}(?:\\$?\\{|["'] ?\\+ ?)([^\\s}]+)`, 'g');
+  const pattern = new RegExp(`${RegExp.escape(lead)}(?:\\$?\\{|["'] ?\\+ ?)([^\\s}]+)`, 'g');
   return [...source.matchAll(pattern)].map(([, code = '']) => code);
 }

@@ -1,7 +1,6 @@
 // Finds the templates of a group that the project may not deploy.
 
 import { posix } from 'node:path';
-import { escapeRegExp } from '../../../../base/common/index.ts';
 import {
   isListedDependency,
   type LinkedTarget,
@@ -51,7 +50,7 @@ function isLeftOut(stack: LinkedTarget, others: Stacks, group: GroupFiles): bool
   const { project, files, before, isChanged } = group;
   const own = project.stacks.find(({ name }) => name === stack.stackName);
   if (!own || stack.isAttached || before === undefined) return stack.isAttached === true;
-  const name = escapeRegExp(posix.basename(own.template));
+  const name = RegExp.escape(posix.basename(own.template));
   const url = new RegExp(`#.*TemplateURL.*[\\s/'"]${name}\\b`);
   const names = listNames(others.filter(isChanged));
   const changed = project.stacks.filter((one) => names.includes(one.name));
