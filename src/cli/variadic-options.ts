@@ -29,7 +29,7 @@ export function expandVariadicOptions(argv: readonly string[]): string[] {
   const end = argv.indexOf('--');
   const args = end < 0 ? argv : argv.slice(0, end);
   const expanded: string[] = [];
-  for (let index = 0; index < args.length; ) {
+  for (let index = 0; index < args.length;) {
     const option = args[index] ?? '';
     const pattern = isVariadic(option) ? VARIADIC_OPTIONS[option] : undefined;
     const values = pattern === undefined ? [] : takeMatching(args.slice(index + 1), pattern);

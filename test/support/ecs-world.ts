@@ -174,7 +174,7 @@ export function advanceTime(
   rules?: SchedulerRules,
 ): void {
   const until = addMs(world.nowMs, ms);
-  for (let rounds = 0; ; ) {
+  for (let rounds = 0; ;) {
     const due = stepRound(world, watch, rules);
     rounds = due === world.nowMs ? rounds + 1 : 0;
     assert(rounds < 1_000, 'simulated time advances');

@@ -33,12 +33,7 @@ const PLACEMENT_EVENTS: readonly string[] = ['no-instances', 'no-instance-fits']
  * - `blocked`: its percentages allow no task to start and none to stop.
  */
 export type DeploymentProgress =
-  | 'progressing'
-  | 'faltering'
-  | 'guarded'
-  | 'failed'
-  | 'stuck'
-  | 'blocked';
+  'progressing' | 'faltering' | 'guarded' | 'failed' | 'stuck' | 'blocked';
 
 export interface AwaitedDeployment {
   readonly progress: DeploymentProgress;

@@ -17,14 +17,7 @@ import type { CheckedResource, ImageKnowledge, LintResource } from './check-reso
  * - `changes`: like `plan`, but reported only for resources that the deployment changes.
  */
 export type LintPass =
-  | 'request'
-  | 'preflight'
-  | 'template'
-  | 'advice'
-  | 'validate'
-  | 'rejected'
-  | 'plan'
-  | 'changes';
+  'request' | 'preflight' | 'template' | 'advice' | 'validate' | 'rejected' | 'plan' | 'changes';
 
 export interface LintRule {
   /** The rule's file under `rules/`, without the extension. */

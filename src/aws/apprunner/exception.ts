@@ -1,9 +1,7 @@
 import type { FailureDetail } from '../../base/common/index.ts';
 
 type AppRunnerExceptionCode =
-  | 'InvalidRequestException'
-  | 'InvalidStateException'
-  | 'ResourceNotFoundException';
+  'InvalidRequestException' | 'InvalidStateException' | 'ResourceNotFoundException';
 
 /** An App Runner API error (HTTP status 400). */
 export class AppRunnerException extends Error {

@@ -24,7 +24,7 @@ export function formatFingerprint(hex: string): string {
 /** Splits a key into its length-prefixed algorithm name and numbers (RFC 4251). */
 function parseKeyFields(key: Buffer): readonly Buffer[] {
   const parts: Buffer[] = [];
-  for (let offset = 0; offset + 4 <= key.length; ) {
+  for (let offset = 0; offset + 4 <= key.length;) {
     const end = offset + 4 + key.readUInt32BE(offset);
     parts.push(key.subarray(offset + 4, end));
     offset = end;

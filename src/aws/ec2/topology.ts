@@ -91,12 +91,7 @@ function groupByOwner(
 }
 
 type NetworkResourceType =
-  | 'VPC'
-  | 'Subnet'
-  | 'RouteTable'
-  | Gateway
-  | 'SecurityGroup'
-  | 'NetworkAcl';
+  'VPC' | 'Subnet' | 'RouteTable' | Gateway | 'SecurityGroup' | 'NetworkAcl';
 type Gateway = 'InternetGateway' | 'NatGateway';
 
 /** Returns undefined for a resource outside the stacks. */

@@ -1,8 +1,6 @@
 /** DescribeTargetHealth reason codes. */
 export type TargetReason =
-  | 'Target.FailedHealthChecks'
-  | 'Target.ResponseCodeMismatch'
-  | 'Target.Timeout';
+  'Target.FailedHealthChecks' | 'Target.ResponseCodeMismatch' | 'Target.Timeout';
 
 /** Returns the description that ECS quotes in service events (ECS rules 5.50 to 5.52). */
 export function describeTargetReason(reason: TargetReason, code: number | null): string {

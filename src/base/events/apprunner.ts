@@ -3,11 +3,7 @@ import type { EpochMs, FailureDetail, ServiceArn, TaskId } from '../common/index
 import type { ContainerDefinitionSummary, ContainerView } from './service-view.ts';
 
 export type AppRunnerServiceStatus =
-  | 'OPERATION_IN_PROGRESS'
-  | 'RUNNING'
-  | 'PAUSED'
-  | 'CREATE_FAILED'
-  | 'DELETED';
+  'OPERATION_IN_PROGRESS' | 'RUNNING' | 'PAUSED' | 'CREATE_FAILED' | 'DELETED';
 
 export type AppRunnerOperationType =
   | 'CREATE_SERVICE'

@@ -272,10 +272,7 @@ export type AssumptionTopic =
  * - `runnable-handler`: such a function that `--run-functions` would run.
  */
 export type AssumptionSubkind =
-  | 'stored-value'
-  | 'readable-dependency'
-  | 'handler'
-  | 'runnable-handler';
+  'stored-value' | 'readable-dependency' | 'handler' | 'runnable-handler';
 
 /** A task failed because of a problem on this machine, which says nothing about AWS. */
 export interface LocalProblemEvent {

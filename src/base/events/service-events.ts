@@ -4,8 +4,7 @@ export type EventShape = 'failure' | 'routine';
 export type EventRank = 1 | 2 | 3 | 4 | 5;
 
 type EventClassification =
-  | { readonly shape: 'routine' }
-  | { readonly shape: 'failure'; readonly rank: EventRank };
+  { readonly shape: 'routine' } | { readonly shape: 'failure'; readonly rank: EventRank };
 
 /** The kinds of service event, with their ECS rule numbers. The keys are persisted. */
 export const SERVICE_EVENTS = {

@@ -33,7 +33,8 @@ export function statSync(path: string): FileStats;
 export function statSync(path: string, options: OptionalEntry): FileStats | undefined;
 export function statSync(path: string, options?: OptionalEntry): FileStats | undefined {
   const file = locate(path);
-  const read = () => statOverlay(file) ?? (options ? fs.statSync(file, options) : fs.statSync(file));
+  const read = () =>
+    statOverlay(file) ?? (options ? fs.statSync(file, options) : fs.statSync(file));
   return logFileRead('stat', file, read, summarizeStats);
 }
 

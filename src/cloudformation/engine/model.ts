@@ -126,13 +126,7 @@ export type OnFailure = 'ROLLBACK' | 'DO_NOTHING' | 'DELETE';
  * resources after an update or its rollback.
  */
 export type OperationPhase =
-  | 'creating'
-  | 'updating'
-  | 'importing'
-  | 'rolling-back'
-  | 'restoring'
-  | 'cleaning-up'
-  | 'deleting';
+  'creating' | 'updating' | 'importing' | 'rolling-back' | 'restoring' | 'cleaning-up' | 'deleting';
 
 /** An operation in progress, including its rollback. */
 export interface Operation {

@@ -68,7 +68,7 @@ export async function searchPlaceholders<T extends PlaceholderAttempt>(
   );
   let best = first;
   // A stack that works now lets others run for the first time.
-  for (let previous: T | undefined; previous !== best; ) {
+  for (let previous: T | undefined; previous !== best;) {
     previous = best;
     best = await search.run(await searchFailedStacks(best, stacks, search));
   }

@@ -98,7 +98,7 @@ function selectShared(
   let shared = [...plans.keys()].filter(
     (at) => awaited.some((all) => all.has(at)) && [at, ...(awaited[at] ?? [])].every(isFixed),
   );
-  for (let count = -1; count !== shared.length; ) {
+  for (let count = -1; count !== shared.length;) {
     count = shared.length;
     const others = awaited.filter((_, at) => !shared.includes(at));
     shared = shared.filter((at) => others.every((all) => all.has(at)));

@@ -64,7 +64,7 @@ export function createPatientReader(
   };
 
   async function* readPages(service: string, operation: string, first: JsonObject) {
-    for (let input: JsonObject | undefined = first; input !== undefined; ) {
+    for (let input: JsonObject | undefined = first; input !== undefined;) {
       const page = await send(service, operation, input);
       yield page;
       input = toNextInput(input, page);

@@ -20,7 +20,7 @@ export async function* watchStack(
 ): AsyncGenerator<{ readonly snapshot: StackSnapshot; readonly outlook: Outlook }> {
   const printed = new Set<string>();
   let failedPolls = 0;
-  for (let description = first; ; ) {
+  for (let description = first; ;) {
     const snapshot = await takeSnapshot(reader, description);
     for (const line of describeProgress(snapshot)) {
       if (!printed.has(line)) note?.(line);

@@ -15,14 +15,7 @@ import { isFolder } from '../../deploy/targets/targets.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
 
 type Command =
-  | 'deploy'
-  | 'execute'
-  | 'diff'
-  | 'check'
-  | 'init'
-  | 'explain'
-  | 'explain-evidence'
-  | 'explain-aws';
+  'deploy' | 'execute' | 'diff' | 'check' | 'init' | 'explain' | 'explain-evidence' | 'explain-aws';
 
 /** The fields of all requests, and the flags that only the CLI has. */
 type Options = Partial<DeployRequest> &

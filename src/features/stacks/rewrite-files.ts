@@ -52,7 +52,7 @@ function openFile(file: string): number {
 }
 
 function overwrite(handle: number, bytes: Uint8Array): void {
-  for (let done = 0; done < bytes.length; )
+  for (let done = 0; done < bytes.length;)
     done += writeSync(handle, bytes, done, bytes.length - done, done);
   ftruncateSync(handle, bytes.length);
   fsyncSync(handle);

@@ -118,7 +118,7 @@ function readVariableInteger(bytes: Buffer, start: number): { value: number; nex
 
 /** Each extension starts with its signature and its size, of four bytes each. */
 function findExtension(extensions: Buffer, signature: string): Buffer | undefined {
-  for (let start = 0; start + 8 <= extensions.length; ) {
+  for (let start = 0; start + 8 <= extensions.length;) {
     const end = start + 8 + extensions.readUInt32BE(start + 4);
     if (extensions.toString('latin1', start, start + 4) === signature)
       return extensions.subarray(start + 8, end);

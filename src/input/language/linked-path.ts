@@ -2,8 +2,7 @@ import type { Path } from '../../base/common/index.ts';
 
 /** A path stored as a linked list, so that appending takes constant time. The root is undefined. */
 export type LinkedPath =
-  | { readonly step: string | number; readonly parent: LinkedPath }
-  | undefined;
+  { readonly step: string | number; readonly parent: LinkedPath } | undefined;
 
 export function descend(tail: LinkedPath, ...steps: readonly (string | number)[]): LinkedPath {
   let at = tail;

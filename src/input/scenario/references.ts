@@ -15,13 +15,7 @@ import { parseYamlDocument } from '../template/index.ts';
  * An `external` name is a logical ID, or the name of something outside the templates.
  */
 export type ReferenceKind =
-  | 'parameter'
-  | 'resource'
-  | 'service'
-  | 'alarm'
-  | 'artifact'
-  | 'path'
-  | 'external';
+  'parameter' | 'resource' | 'service' | 'alarm' | 'artifact' | 'path' | 'external';
 
 /** A reference from a scenario to something in a template. */
 export interface ScenarioReference {

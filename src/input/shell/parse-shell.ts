@@ -307,7 +307,7 @@ class ShellParser {
 
   #parseArithmetic(): WordPart {
     const start = this.#position;
-    for (let count = 2; count > 0 && this.#position < this.#text.length; )
+    for (let count = 2; count > 0 && this.#position < this.#text.length;)
       count += this.#match(/[^()]*(.?)/y)?.[1] === '(' ? 1 : -1;
     return { kind: 'opaque', isQuoted: false, arithmetic: this.#text.slice(start, this.#position) };
   }

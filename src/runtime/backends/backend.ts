@@ -156,8 +156,7 @@ export interface RefreshOptions extends Pick<Progress, 'note'> {
 
 /** A container of a task, or the server of a database by its key. */
 export type ContainerReference =
-  | { readonly task: TaskId; readonly container: string }
-  | { readonly server: string };
+  { readonly task: TaskId; readonly container: string } | { readonly server: string };
 
 export interface TimedLine {
   readonly text: string;

@@ -12,13 +12,7 @@ const ACCESS_DENIED =
   /access (to the resource is )?denied|requested access|(^|: )denied(:|$)|unauthorized|authentication required|no basic auth credentials/i;
 
 type PullErrorCause =
-  | 'private-ecr'
-  | 'storage'
-  | 'unreachable'
-  | 'platform'
-  | 'denied'
-  | 'not-found'
-  | 'other';
+  'private-ecr' | 'storage' | 'unreachable' | 'platform' | 'denied' | 'not-found' | 'other';
 
 /** Classifies the pull error of Docker, Podman, containerd or CRI-O. */
 export function classifyPullError(image: string, message: string): PullErrorCause {

@@ -58,7 +58,7 @@ for (const seed of listSeeds(Math.ceil(SEEDS / 200))) {
     const random = seedRandom(String(seed));
     const overlays: { [path: string]: string } = {};
     await listDeployed();
-    for (const remaining = [...PATHS]; remaining.length > 0; ) {
+    for (const remaining = [...PATHS]; remaining.length > 0;) {
       const [path = 'alone.json'] = remaining.splice(nextInt(random, remaining.length), 1);
       const version = 1 + nextInt(random, VERSIONS[path].length - 1);
       const text = VERSIONS[path][version];

@@ -10,8 +10,7 @@ import {
 
 /** An expression, or a syntax error and its 1-based position. */
 export type ParsedExpression =
-  | { readonly expression: QueryExpression }
-  | { readonly error: string; readonly at: number };
+  { readonly expression: QueryExpression } | { readonly error: string; readonly at: number };
 
 /**
  * Parses the cluster query language (ECS rule 7.6). Precedence is parentheses, `not`, `and`, `or`.

@@ -17,8 +17,7 @@ export interface PlacementRules extends PlacementOwner {
 }
 
 export type Placement =
-  | { readonly instance: ContainerInstance }
-  | { readonly failure: PlacementFailure };
+  { readonly instance: ContainerInstance } | { readonly failure: PlacementFailure };
 
 /**
  * Selects an ACTIVE instance for a task without reserving it (ECS rules 7.6, 7.10, 7.11).

@@ -46,7 +46,7 @@ function listChangedResources(
   after: StackModel | undefined,
 ): ReadonlySet<string> {
   const changed = new Set<string>();
-  for (let size = -1; size < changed.size; ) {
+  for (let size = -1; size < changed.size;) {
     size = changed.size;
     for (const { logicalId, properties } of Object.values(before.resources)) {
       const next = after?.resources[logicalId]?.properties ?? null;

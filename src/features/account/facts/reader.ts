@@ -26,8 +26,7 @@ interface Reference {
 }
 
 export type Outcome<Found> =
-  | { readonly state: 'present'; readonly value: Found }
-  | { readonly state: 'absent' | 'unknown' };
+  { readonly state: 'present'; readonly value: Found } | { readonly state: 'absent' | 'unknown' };
 
 export function refer<Id, Found>(reader: Reader<Id, Found>, id: Id): Reference {
   return { reader, id };
@@ -51,7 +50,7 @@ export async function readNamedFacts(facts: Facts, readers: readonly AnyReader[]
   for (const reader of readers)
     for (const id of reader.find?.(facts) ?? []) startRead(facts, { reader, id });
   const listReads = () => [...facts.reads.values()].flatMap((started) => [...started.values()]);
-  for (let count = 0; count < listReads().length; ) count = (await Promise.all(listReads())).length;
+  for (let count = 0; count < listReads().length;) count = (await Promise.all(listReads())).length;
 }
 
 /** `readNamedFacts` throws the error of a read that nothing else waits for. */

@@ -28,13 +28,7 @@ type RunbookStepId =
   | 'rollback-rebuild';
 
 type RecoveryStepId =
-  | 'emergency'
-  | 'align'
-  | 'scale-up'
-  | 'resume'
-  | 'restore-work'
-  | 'carry-over'
-  | 'remove-rebuild';
+  'emergency' | 'align' | 'scale-up' | 'resume' | 'restore-work' | 'carry-over' | 'remove-rebuild';
 
 /** These follow the deletion of App Runner. */
 type EndingStepId =

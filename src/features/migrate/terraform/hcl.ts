@@ -17,14 +17,7 @@ export class Encoded {
 }
 
 export type HclValue =
-  | string
-  | number
-  | boolean
-  | null
-  | Expression
-  | Encoded
-  | readonly HclValue[]
-  | Attributes;
+  string | number | boolean | null | Expression | Encoded | readonly HclValue[] | Attributes;
 
 /** An undefined value is omitted. */
 export interface Attributes {

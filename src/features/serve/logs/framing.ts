@@ -52,7 +52,7 @@ function compileEventStart(driver: NonNullable<LogStream['driver']>): RegExp | u
 /** Never divides a character. */
 function splitAtSizeLimit(message: string): string[] {
   const parts: string[] = [];
-  for (let rest = message; rest !== ''; ) {
+  for (let rest = message; rest !== '';) {
     const buffer = new Uint8Array(Math.min(MAX_EVENT_BYTES, 3 * rest.length));
     const { read } = new TextEncoder().encodeInto(rest, buffer);
     parts.push(rest.slice(0, read));

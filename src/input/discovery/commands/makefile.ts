@@ -301,7 +301,7 @@ export function expandMake(text: string, make: Makefile): string {
     const open = text[at + 1] ?? '';
     const close = open === '(' ? ')' : '}';
     let end = at + 1;
-    for (let depth = /[({]/.test(open) ? 1 : 0; depth > 0 && ++end < text.length; )
+    for (let depth = /[({]/.test(open) ? 1 : 0; depth > 0 && ++end < text.length;)
       depth += Number(text[end] === open) - Number(text[end] === close);
     const reference = end === at + 1 ? open : text.slice(at + 2, end);
     result += text.slice(start, at);

@@ -255,7 +255,7 @@ function runIteration(body: Statement, shell: Shell): boolean {
 function runOpenLoop(body: Statement, shell: Shell): void {
   const { commands } = shell.run;
   const start = commands.length;
-  for (let isSettled = false; !isSettled; ) {
+  for (let isSettled = false; !isSettled;) {
     const known = [...shell.variables].filter(([, value]) => isKnown(String(value)));
     commands.length = start;
     readBlock(shell, ['break'], () =>

@@ -55,7 +55,7 @@ export function* findDependencies(
   yield* addStacks(all.filter(isRoot), graph);
   const attachable = listAttachable(all).filter((one) => !graph.copies.has(one));
   // One addition can be the parent of another, as a listener is of a rule.
-  for (let count = -1; count < graph.attached.size; ) {
+  for (let count = -1; count < graph.attached.size;) {
     count = graph.attached.size;
     for (const stack of attachable)
       if (!graph.attached.has(stack)) yield* attachStack(stack, graph);

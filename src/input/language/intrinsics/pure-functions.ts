@@ -6,8 +6,7 @@ import { scalarToString } from './functions.ts';
 
 /** A function's value, or CloudFormation's error message. */
 type FunctionResult =
-  | { readonly value: JsonValue }
-  | { readonly problem: string; readonly hint?: string };
+  { readonly value: JsonValue } | { readonly problem: string; readonly hint?: string };
 
 /** Functions that depend only on their arguments. */
 export const PURE_FUNCTIONS: Readonly<Record<string, (argument: JsonValue) => FunctionResult>> = {

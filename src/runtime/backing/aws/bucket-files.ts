@@ -145,7 +145,7 @@ async function listObjects(
   bucket: string,
 ): Promise<ReadonlyMap<string, string>> {
   const objects = new Map<string, string>();
-  for (let next = ''; ; ) {
+  for (let next = ''; ;) {
     const xml = await client.callS3(
       'GET',
       `/${bucket}?list-type=2&encoding-type=url&max-keys=100000${next}`,

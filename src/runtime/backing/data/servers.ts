@@ -82,7 +82,7 @@ function findDataOwner(
   start: ResourceReference,
 ): ResourceReference | undefined {
   const visited = new Set<JsonObject>();
-  for (let current: ResourceReference | undefined = start; current !== undefined; ) {
+  for (let current: ResourceReference | undefined = start; current !== undefined;) {
     const model = findResource(store, current.type, current.id);
     if (model === undefined || visited.has(model)) break;
     visited.add(model);

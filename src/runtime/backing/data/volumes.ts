@@ -187,12 +187,7 @@ export function findOwner(
  * that AWS would have refused to delete is `not-empty`.
  */
 export type VolumeStatus =
-  | 'in-stack'
-  | 'retained'
-  | 'snapshot'
-  | 'not-empty'
-  | 'dropped'
-  | 'deleted';
+  'in-stack' | 'retained' | 'snapshot' | 'not-empty' | 'dropped' | 'deleted';
 
 /** Lists the recorded volumes with what has become of their resources. */
 export function listVolumes(context: Worlds) {

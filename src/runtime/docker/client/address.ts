@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { computeDigest, getAtPath, isObject, type JsonValue } from '../../../base/common/index.ts';
 
 export type DaemonAddress =
-  | { readonly socketPath: string }
-  | { readonly host: string; readonly port: number };
+  { readonly socketPath: string } | { readonly host: string; readonly port: number };
 
 export interface DockerUnavailable {
   readonly why: string;

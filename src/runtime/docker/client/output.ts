@@ -66,7 +66,7 @@ export async function streamOutput(
 /** Without a TTY, each frame has an 8-byte header: stream ID, 3 bytes of padding, and length. */
 export function decodeLines(frames: Buffer): readonly string[] {
   const parts: Buffer[] = [];
-  for (let offset = 0; offset + 8 <= frames.length; ) {
+  for (let offset = 0; offset + 8 <= frames.length;) {
     const length = frames.readUInt32BE(offset + 4);
     parts.push(frames.subarray(offset + 8, offset + 8 + length));
     offset += 8 + length;

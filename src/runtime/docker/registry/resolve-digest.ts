@@ -9,8 +9,7 @@ import { parseImageReference } from './reference.ts';
 
 /** `isUnknown` means that the registry gave no usable answer, so the image can still be valid. */
 type Resolution =
-  | { readonly digest: string }
-  | { readonly problem: string; readonly isUnknown?: true };
+  { readonly digest: string } | { readonly problem: string; readonly isUnknown?: true };
 
 /**
  * Returns the digest that a tag has now, or that of the platform's image if the tag names an index.

@@ -50,7 +50,7 @@ export async function findNeededEdits(
   if (ranked.length === 0) return undefined;
   if (await passes(ranked.slice(0, 1))) return ranked.slice(0, 1);
   const needed: FileEdit[] = [];
-  for (let left = ranked; left.length > 0; ) {
+  for (let left = ranked; left.length > 0;) {
     let [failing, passing] = [0, left.length];
     while (passing - failing > 1) {
       const count = Math.min(Math.floor((failing + passing) / 2), failing * 4 + 2);
