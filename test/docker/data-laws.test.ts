@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MOTO_IMAGE } from '../../src/runtime/backing/aws/moto.ts';
 import { listSeeds } from '../support/seeds.ts';
 import {

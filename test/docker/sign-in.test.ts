@@ -34,7 +34,7 @@ test('a service without a role verifies the tokens of its pool, and refuses othe
     );
   assert.ok(result.assumptions.includes('User pool Pool runs locally without its triggers'));
 
-  assertGuideText('sign-in', renderResult(result, { color: false, width: 200, verbose: false }));
+  assertGuideText('sign-in', renderResult(result, { color: 0, width: 200, verbose: false }));
   const token = await signIn();
   for (const ChallengeName of ['SOFTWARE_TOKEN_MFA', 'NEW_PASSWORD_REQUIRED']) {
     const answers = { NEW_PASSWORD: 'Another-password-1', SOFTWARE_TOKEN_MFA_CODE: '000000' };

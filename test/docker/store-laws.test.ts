@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { cpSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MOTO_IMAGE } from '../../src/runtime/backing/aws/moto.ts';
 import { createChooser } from '../support/generated-project.ts';
 import { listSeeds } from '../support/seeds.ts';
@@ -27,8 +27,10 @@ interface StackModel {
   records: Record<string, string>;
 }
 
-const shuffle = <T>(all: readonly T[], seed: number): T[] =>
-  fc.sample(fc.shuffledSubarray([...all], { minLength: all.length }), { seed, numRuns: 1 }).flat();
+const shuffle = async <T>(all: readonly T[], seed: number): Promise<T[]> =>
+  (
+    await fc.sample(fc.shuffledSubarray([...all], { minLength: all.length }), { seed, numRuns: 1 })
+  ).flat();
 
 describe('objects and table items', () => {
   before(() => buildStandIn('moto', MOTO_IMAGE));
@@ -124,7 +126,7 @@ describe('objects and table items', () => {
 
       await resume();
       const history: string[] = [];
-      for (const [index, name] of shuffle(Object.keys(steps), seed).entries()) {
+      for (const [index, name] of (await shuffle(Object.keys(steps), seed)).entries()) {
         const stack = one(STACKS);
         const { version, records } = get(stack);
         history.push(`${name} ${stack}`);

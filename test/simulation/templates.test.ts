@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Document, isMap } from 'yaml';
 import { UserError } from '../../src/base/common/index.ts';
 import { validate } from '../../src/index.ts';
@@ -22,12 +22,12 @@ const SAMPLES = readdirSync(join(ROOT, 'templates'))
   .filter((name) => name.endsWith('.yml'))
   .map((name) => readFileSync(join(ROOT, 'templates', name), 'utf8'));
 
-test('a template round-trips through JSON and YAML', () => {
+test('a template round-trips through JSON and YAML', async () => {
   const styles = fc.record({
     lineWidth: fc.constantFrom(0, 30, 80),
     singleQuote: fc.constantFrom(true, false, null),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(plainBody, fc.boolean(), styles, (body, flow, style) => {
       const json = JSON.stringify({ Body: body }, null, 2);
       assert.deepEqual(parseTemplate(json, 't.json').body, JSON.parse(json));
@@ -45,13 +45,13 @@ test('a template round-trips through JSON and YAML', () => {
 
 test('validation terminates for arbitrarily nested intrinsic functions', async () => {
   await fc.assert(
-    fc.asyncProperty(templateBody, (body) => assertResultOrUserError(JSON.stringify(body))),
+    fc.property(templateBody, (body) => assertResultOrUserError(JSON.stringify(body))),
     OPTIONS,
   );
 });
 
 test('a corrupted template gives a result or a UserError', async () => {
-  await fc.assert(fc.asyncProperty(damagedText(SAMPLES), assertResultOrUserError), OPTIONS);
+  await fc.assert(fc.property(damagedText(SAMPLES), assertResultOrUserError), OPTIONS);
 });
 
 /** Validates a template, and fails if it throws anything other than a UserError. */

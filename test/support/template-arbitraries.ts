@@ -1,4 +1,5 @@
-import fc, { type Arbitrary } from 'fast-check';
+import type { Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import type { JsonObject, JsonValue } from '../../src/base/common/index.ts';
 
 /** Strings that YAML parsers easily misinterpret. */

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { explainEvidence } from '../../../src/features/index.ts';
 import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { createTempDir, overcast, overcastJson } from '../../support/command.ts';
@@ -227,9 +227,9 @@ test('sound files leave the account open, and give one next command', (t) => {
   }
 });
 
-test('a project never changes the image that the text states', (t) => {
+test('a project never changes the image that the text states', async (t) => {
   const images = fc.stringMatching(/^registry\.example\.com\/(web|[a-z]{3,8}):[a-f0-9]{7}$/);
-  for (const image of fc.sample(images, { seed: 1, numRuns: 4 })) {
+  for (const image of await fc.sample(images, { seed: 1, numRuns: 4 })) {
     const text = `CannotPullContainerError: failed to resolve ref ${image}: not found`;
     const { title = '' } = explain(t, { 'web.json': writeService() }, text).diagnosis[0] ?? {};
     assert(title.includes(image), title);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addGivenImages } from '../../../src/deploy/targets/given-images.ts';
 import { openTargets } from '../../../src/deploy/targets/targets.ts';
 import { check, deploy, type ResultDocument } from '../../../src/index.ts';
@@ -88,7 +88,7 @@ describe('the name in --image', () => {
     const tags = fc.constantFrom(`\${Tag}`, 'v1');
     const names = fc.constantFrom(`${ECR}/shop/api:v1`, 'shop/api:v1', 'shop/api', 'api', 'main');
     await fc.assert(
-      fc.asyncProperty(registries, tags, names, async (registry, tag, name) => {
+      fc.property(registries, tags, names, async (registry, tag, name) => {
         const toImage = (repository: string) => ({ 'Fn::Sub': `${registry}/${repository}:${tag}` });
         const images = {
           main: toImage('shop/api'),

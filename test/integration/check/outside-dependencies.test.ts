@@ -202,7 +202,7 @@ describe('new outside dependencies', () => {
       assert.match(found.map((one) => `${one.severity} ${one.title} ${one.hint}`).join(), expected);
       assert.equal(result.verdict, 'stable');
       assert.equal(result.failedOnWarnings === true, found[0]?.severity === 'warning');
-      const text = renderCheck(result, { color: false, verbose: false, width: 100 });
+      const text = renderCheck(result, { color: 0, verbose: false, width: 100 });
       for (const { command } of found) assert.ok(command && text.includes(command), text);
     });
   }

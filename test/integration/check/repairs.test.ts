@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createTempDir, overcast, overcastJson } from '../../support/command.ts';
 import { ROOT } from '../../support/root.ts';
 import { listSeeds, SEEDS } from '../../support/seeds.ts';
@@ -54,8 +54,8 @@ const CHANGES = [
   [80, (port) => BASE.replace('nginx:1.27', 'nginx:1.28') + allowOut(port)],
 ];
 
-function slip(word, seed) {
-  const [number] = fc.sample(fc.noBias(fc.nat(9000)), { seed, numRuns: 1 });
+async function slip(word, seed) {
+  const [number] = await fc.sample(fc.noBias(fc.nat(9000)), { seed, numRuns: 1 });
   if (typeof word === 'number') return 1024 + number;
   const at = 1 + (number % (word.length - 2));
   return word.slice(0, at) + (number % 7 < 4 ? '' : word[at].repeat(2)) + word.slice(at + 1);
@@ -63,7 +63,7 @@ function slip(word, seed) {
 
 for (const seed of listSeeds(SEEDS / 10)) {
   const [word, change] = CHANGES[seed % CHANGES.length];
-  const wrong = slip(word, seed);
+  const wrong = await slip(word, seed);
   const gate = Math.floor(seed / CHANGES.length) % 2 === 0 ? GATE : [];
   test(`SEED=${seed}: ${['check', ...gate].join(' ')} corrects ${wrong} to ${word}`, (t) => {
     const cwd = createRepository(t, { 'web.yml': BASE }, { 'web.yml': change(wrong) });

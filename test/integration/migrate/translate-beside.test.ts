@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createTempDir, overcast } from '../../support/command.ts';
 import { ANSWERS, IMAGE, SWITCH } from '../../support/translation.ts';
 
@@ -205,7 +205,7 @@ function runsTasks({ deploy }: ReturnType<typeof openProject>, values: string[])
 }
 
 const FAULTS = [{}, { hasNat: false }, { hasGateway: false }, { hasKey: true }];
-const LAYOUTS = fc.sample(fc.record({ isRetired: fc.boolean(), isSplit: fc.boolean() }), {
+const LAYOUTS = await fc.sample(fc.record({ isRetired: fc.boolean(), isSplit: fc.boolean() }), {
   seed: 4,
   numRuns: FAULTS.length,
 });

@@ -1,7 +1,7 @@
 /** Seeded and scripted walks through the runbook. Status is followed from every state on the way. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ADDRESSES, listSteps } from '../../../src/features/migrate/index.ts';
 import { createTempDir } from '../command.ts';
 import { IMAGE, STAGED } from '../migration.ts';
@@ -133,8 +133,8 @@ export async function openModel(t: TestContext, variant: Variant, probes: World[
     play(start: string, ...moves: string[]) {
       return walk('Scripted walk', start, async () => moves.shift());
     },
-    walkSeed(seed: number, kinds: readonly Kind[] = KINDS) {
-      const numbers = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 64 });
+    async walkSeed(seed: number, kinds: readonly Kind[] = KINDS) {
+      const numbers = await fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 64 });
       const pick = <T>(items: readonly T[]) => items[Number(numbers.pop()) % items.length] as T;
       // Most of what can go wrong needs a running service.
       const start = pick(['', ...forward, ...forward.slice(forward.indexOf('ready'))]);

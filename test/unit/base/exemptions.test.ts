@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findExemption, isSuppressed, listWaivers } from '../../../src/base/findings/index.ts';
 
 const TARGET = fc.record(
@@ -13,7 +13,7 @@ const TARGET = fc.record(
   { requiredKeys: ['finding', 'subject', 'change'] },
 );
 
-test('each form of exemption covers exactly the targets that agree with what it names', () => {
+test('each form of exemption covers exactly the targets that agree with what it names', async () => {
   const property = fc.property(TARGET, TARGET, (named, target) => {
     const hasCode = named.finding === target.finding;
     const hasSubject = named.subject === target.subject;
@@ -32,5 +32,5 @@ test('each form of exemption covers exactly the targets that agree with what it 
         named.environment === target.environment,
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

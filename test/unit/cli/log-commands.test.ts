@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { escapeLogCommands } from '../../../src/base/common/index.ts';
 import { main } from '../../../src/cli/main.ts';
 import { createPaint } from '../../../src/output/render/paint.ts';
@@ -22,9 +22,9 @@ function findCommands(log: string): readonly string[] {
 const SEPARATORS = ['\n', '\r', '\r\n', '\v', '\f', '\u0085', '\u2028', '\u2029', '\x1b[0K'];
 const PIECES = [...SEPARATORS, '::', ':', '#', '##', '[', 'vso', 'error', ' ', '\u200b', '\\', '"'];
 
-test('no text contains a CI command once it is escaped, and JSON keeps its value', () => {
+test('no text contains a CI command once it is escaped, and JSON keeps its value', async () => {
   const texts = fc.array(fc.constantFrom(...PIECES), { maxLength: 12 }).map((all) => all.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       assert.deepEqual(findCommands(escapeLogCommands(text)), []);
       assert.deepEqual(findCommands(escapeLogCommands(text, 'markup')), []);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createWaitLog } from '../../../src/cli/wait-log.ts';
 
-test('a log has a wait at most every 30 s, and a line at least that often', (t) => {
+test('a log has a wait at most every 30 s, and a line at least that often', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const steps = fc.array(fc.tuple(fc.integer({ min: 1, max: 70 }), fc.boolean()));
   const property = fc.property(steps, (history) => {
@@ -26,5 +26,5 @@ test('a log has a wait at most every 30 s, and a line at least that often', (t) 
     }
     log.end();
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readResponses } from '../../../../src/analysis/evidence/index.ts';
 import { parseEvidence } from '../../../../src/deploy/targets/evidence-files.ts';
 import { explainEvidence } from '../../../support/evidence-alone.ts';
@@ -59,7 +59,7 @@ async function explain(lines: string[]) {
   return (await explainEvidence({ evidence: ['-'], standardInput: lines.join('\n') })).result;
 }
 
-test('the history of cdk deploy gives the same events in any locale, CI log and status width, at any moment', () => {
+test('the history of cdk deploy gives the same events in any locale, CI log and status width, at any moment', async () => {
   const layouts = fc.record({
     prefix: fc.constantFrom(...PREFIXES),
     locale: fc.constantFrom(...LOCALES),
@@ -72,7 +72,7 @@ test('the history of cdk deploy gives the same events in any locale, CI log and 
     const lines = ['Mill: deploying... [1/1]', '  region: local', ...formatRows(events, options)];
     assert.deepEqual(readEvents(lines.map((line) => prefix + line).join(newline)), events);
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 test('the summary of failed resources does not repeat a failure', () => {
@@ -189,7 +189,7 @@ test('the wrapped cells of a sam deploy table are joined, also in a CI log', () 
 
 test('damaged output is read or rejected, and never causes an exception', async () => {
   const lines = fc.shuffledSubarray([...formatRows(ROLLBACK), ...DIAGNOSIS]);
-  const property = fc.asyncProperty(lines, fc.nat(300), async (shuffled, cut) => {
+  const property = fc.property(lines, fc.nat(300), async (shuffled, cut) => {
     const text = shuffled.join('\n').slice(cut);
     const outcome = await explain([text]).catch((error) => error);
     assert(outcome.stacks?.length > 0 || outcome.code === 'InvalidTarget', outcome.stack);

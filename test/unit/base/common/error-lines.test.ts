@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   findErrorLines,
   summarizeOutput,
@@ -93,7 +93,7 @@ test('an exception that the program survived does not replace its last lines', (
   assert.deepEqual(summarizeOutput(lines, 3), requests.slice(-3));
 });
 
-test('a summary keeps to its limit and includes the error lines', () => {
+test('a summary keeps to its limit and includes the error lines', async () => {
   const line = fc.oneof(
     fc.string(),
     fc.constantFrom(
@@ -107,11 +107,11 @@ test('a summary keeps to its limit and includes the error lines', () => {
     assert.ok(summary.length <= 3);
     for (const index of findErrorLines(lines)) assert.ok(summary.includes(lines[index] ?? ''));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-test('the subject of an error is kept, however long the trace that follows it', () => {
-  fc.assert(
+test('the subject of an error is kept, however long the trace that follows it', async () => {
+  await fc.assert(
     fc.property(fc.nat(200), fc.integer({ min: 5, max: 40 }), (frames, limit) => {
       const lines = [
         'ConfigError: these settings are missing:',

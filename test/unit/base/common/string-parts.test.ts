@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { escapeSub, flattenText } from '../../../../src/base/common/index.ts';
 
-test('every spelling of an expression has the same text', () => {
+test('every spelling of an expression has the same text', async () => {
   const literal = fc.constantFrom('', 'a', ':host::', '$ ', `\${x}`, '{}');
   const part = fc.oneof(literal, fc.constantFrom({ Ref: 'Secret' }, { Ref: 'AWS::Region' }));
   const property = fc.property(fc.array(part), (parts) => {
@@ -24,5 +24,5 @@ test('every spelling of an expression has the same text', () => {
         expected,
       );
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -86,7 +86,9 @@ test('custom resources and nested stacks allow any attribute', () => {
 });
 
 test('R12: a type has properties and an identifier, and forbids unknown keys', () => {
-  const some = registry.typeNames().filter((_, index) => index % 20 === 0);
+  // The CDK's metadata has no schema in the registry, and accepts any key.
+  const names = registry.typeNames().filter((name) => name !== 'AWS::CDK::Metadata');
+  const some = names.filter((_, index) => index % 20 === 0);
   for (const { typeName, schema, primaryIdentifier } of some.map(getMetadata)) {
     assert(isObject(schema['properties']), typeName);
     assert.equal(schema['additionalProperties'], false, typeName);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { listFailures } from '../../../../src/analysis/evidence/failure-details.ts';
 import { explainEvidence } from '../../../support/evidence-alone.ts';
 import { COMPOUND_MESSAGES, listKnownMessages } from '../../../support/known-messages.ts';
@@ -23,7 +23,7 @@ function wrap(message: string, width: number): string {
 
 test('a known message that is wrapped at any word has the same cause', async () => {
   const cases = fc.tuple(fc.constantFrom(...listKnownMessages()), fc.nat(), fc.nat(60));
-  for (const [message, word, width] of fc.sample(cases, { seed: 1, numRuns: 40 })) {
+  for (const [message, word, width] of await fc.sample(cases, { seed: 1, numRuns: 40 })) {
     const words = message.split(' ');
     const at = 1 + (word % (words.length - 1));
     const { cause } = await explain(message);
@@ -58,7 +58,7 @@ test('a part that fits only one message has the cause of that message', async ()
       return words.slice(7).map((_, index) => [template, words.slice(index, index + 8).join(' ')]);
     })
     .filter(([, part = '']) => templates.filter((other) => other.includes(part)).length === 1);
-  for (const [message = '', part] of fc.sample(fc.constantFrom(...parts), {
+  for (const [message = '', part] of await fc.sample(fc.constantFrom(...parts), {
     seed: 2,
     numRuns: 40,
   })) {
@@ -89,7 +89,7 @@ test('a harmless line has no cause, even with the words of a known message', asy
 
 test('the heading of a known message states its cause', async () => {
   const messages = fc.constantFrom(...listKnownMessages());
-  for (const message of fc.sample(messages, { seed: 3, numRuns: 60 }))
+  for (const message of await fc.sample(messages, { seed: 3, numRuns: 60 }))
     assert.doesNotMatch(
       (await explain(message)).first?.title ?? '',
       /^The resource (?:failed|could not be deleted$)/,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { explainEvidence } from '../../../../src/features/index.ts';
 import { createTempDir } from '../../../support/command.ts';
 import { listGuideErrors } from '../../../support/known-messages.ts';
@@ -85,7 +85,7 @@ for (const [seed, [texts, expected]] of INCIDENTS.entries())
       fc.subarray(HEADINGS),
       fc.subarray(HEADINGS),
     );
-    for (const [steps, above, below] of fc.sample(noise, { seed, numRuns: 4 }))
+    for (const [steps, above, below] of await fc.sample(noise, { seed, numRuns: 4 }))
       assert.equal(await explain(t, [...steps, ...above, ...texts, ...below].join('\n')), whole);
   });
 
@@ -146,9 +146,8 @@ for (const [seed, [symptom, toResponse]] of SYMPTOMS.entries())
         JSON.stringify([diagnosis, rest]).includes(UNKNOWN),
       ];
     };
-    for (const detail of fc
-      .sample(fc.shuffledSubarray(DETAILS, { minLength: 5 }), { seed, numRuns: 1 })
-      .flat()) {
+    const details = fc.shuffledSubarray(DETAILS, { minLength: 5 });
+    for (const detail of (await fc.sample(details, { seed, numRuns: 1 })).flat()) {
       const whole = await summarize(`${symptom}\n${detail}`);
       const forms = detail === SPLIT_RULE ? [detail] : [detail, JSON.stringify(toLog(detail))];
       for (const first of [symptom, response])

@@ -14,7 +14,7 @@ const UNSTATED =
 
 async function explain(standardInput: string) {
   const { result } = await explainEvidence({ evidence: ['-'], standardInput });
-  return { result, text: renderResult(result, { color: false, verbose: false }) };
+  return { result, text: renderResult(result, { color: 0, verbose: false }) };
 }
 
 const FRAGMENTS = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { explainEvidence } from '../../../support/evidence-alone.ts';
 
 const EXITED = 'Essential container in task exited';
@@ -162,9 +162,9 @@ const HARMLESS = [
   'Error: the press is cold.\n10.0.0.1 "GET /health HTTP/1.1" 200 2',
 ];
 
-test('after an exit, the error that ends the log leads, and no harmless line does', () =>
-  fc.assert(
-    fc.asyncProperty(
+test('after an exit, the error that ends the log leads, and no harmless line does', async () =>
+  await fc.assert(
+    fc.property(
       fc.shuffledSubarray(HARMLESS),
       fc.constantFrom(...ENDINGS),
       fc.boolean(),

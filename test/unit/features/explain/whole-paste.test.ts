@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseCdkRow } from '../../../../src/analysis/evidence/cdk-rows.ts';
 import { explainEvidence } from '../../../../src/features/index.ts';
 
@@ -22,7 +22,7 @@ test('the result has the last line of a log, whatever it says', async () => {
   );
   const line = fc.array(word, { minLength: 2, maxLength: 8 }).map((words) => words.join(' '));
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom(...STARTS),
       fc.array(line, { maxLength: 5 }),
       async (start, lines) => {

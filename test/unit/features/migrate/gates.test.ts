@@ -1,7 +1,7 @@
 // @slow
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   filterObjects,
   getAtPath,
@@ -228,7 +228,7 @@ test('sets and policies are equal in any order, but a command is not', () => {
   );
 });
 
-test('no accepted change of weights passes through (0, 0), and each can be rolled back', () => {
+test('no accepted change of weights passes through (0, 0), and each can be rolled back', async () => {
   const { plan, gates } = loadPhase('cutover-1');
   const steps = Object.entries(gates).filter(([, { weights }]) => weights);
   const listAccepting = (from: WeightPair, to: WeightPair) => {
@@ -257,7 +257,7 @@ test('no accepted change of weights passes through (0, 0), and each can be rolle
       assert.ok(canReturn(visited), `no rollback from ${visited}`);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
   assert.ok(accepted >= 5, `${accepted} accepted`);
   assert.deepEqual(listAccepting([0, 100], [100, 0]), []);
   assert.deepEqual(listAccepting([0, 100], [100, 100]), ['cutover-1-rollback']);
@@ -265,7 +265,7 @@ test('no accepted change of weights passes through (0, 0), and each can be rolle
   assert.deepEqual(listAccepting([100, 0], [50, 50]), []);
 });
 
-test('a file of another kind is named', () => {
+test('a file of another kind is named', async () => {
   const { plan } = loadPhase('switch');
   const text = JSON.stringify(plan);
   assert.throws(() => parsePlan('PK\x03\x04', 'p'), /binary plan/);
@@ -276,5 +276,5 @@ test('a file of another kind is named', () => {
   const truncated = fc.property(fc.nat(text.length - 1), (length) =>
     assert.throws(() => parsePlan(text.slice(0, length), 'p'), UserError),
   );
-  fc.assert(truncated, { seed: 1, numRuns: 50 });
+  await fc.assert(truncated, { seed: 1, numRuns: 50 });
 });

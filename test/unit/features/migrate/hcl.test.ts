@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse } from '@cdktn/hcl2json';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   block,
   Encoded,
@@ -38,7 +38,7 @@ const unit = fc.oneof(
 const toTemplate = (text: string) => text.normalize().replace(/([$%])\{/g, '$1$&');
 
 test('any string survives the HCL parser as a value and as a map key', async () => {
-  const texts = fc.sample(fc.string({ unit, maxLength: 6 }), { seed: 1, numRuns: 300 });
+  const texts = await fc.sample(fc.string({ unit, maxLength: 6 }), { seed: 1, numRuns: 300 });
   texts.push(...SYNTAX, ...INVISIBLE, 'null', 'true', `$\{file("x")}`, '%{if true}x%{endif}');
   const blocks = texts.map((text) => block('item', { value: text, map: { [text]: 1 } }));
   const { item } = await parse('test.tf', formatHcl(blocks, 'one\r\ntwo\rthree'));

@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { quoteShellWord } from '../../../../src/base/common/index.ts';
 import type { Aws } from '../../../../src/base/sdk/index.ts';
 import { writeGeneratedFiles } from '../../../../src/features/migrate/commands/write-files.ts';
@@ -106,8 +106,8 @@ test('every step has one block, and every applied phase has a gate', () => {
 });
 
 if (supports('posixShell')) {
-  test('values stay literal in a real shell and in Markdown', () => {
-    const values = fc.sample(hostile, { seed: 27, numRuns: 300 });
+  test('values stay literal in a real shell and in Markdown', async () => {
+    const values = await fc.sample(hostile, { seed: 27, numRuns: 300 });
     const block = formatShellBlock(
       values.map((value) => `printf '%s\\0' ${quoteShellWord(value)}`),
     );

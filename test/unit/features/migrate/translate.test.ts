@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { getAtPath, type JsonObject, UserError } from '../../../../src/base/common/index.ts';
 import {
   findCloudFormationBlockers,
@@ -127,7 +127,7 @@ describe('the translation of', () => {
     assert.deepEqual([container('Command'), unusedDecisions], [undefined, ['command']]);
   });
 
-  it('environment variables is literal, and the report omits their values', () => {
+  it('environment variables is literal, and the report omits their values', async () => {
     const tricky = fc.constantFrom(
       `\${A}`,
       '!Ref A',
@@ -163,7 +163,7 @@ describe('the translation of', () => {
         { Name: 'PORT', Value: '3000' },
       ]);
     });
-    fc.assert(property, { seed: 1, numRuns: 15 });
+    await fc.assert(property, { seed: 1, numRuns: 15 });
     const { report } = run({ image: { RuntimeEnvironmentVariables: { TOKEN: 'hunter2' } } });
     assert.deepEqual([report.includes('TOKEN'), report.includes('hunter2')], [true, false]);
   });
@@ -485,7 +485,7 @@ describe('a decisions file', () => {
     );
   });
 
-  it('is translated or rejected, whatever its values', () => {
+  it('is translated or rejected, whatever its values', async () => {
     const key = fc.constantFrom(...Object.keys(ANSWERS), 'env_sg', 'constructor');
     const property = fc.property(key, fc.jsonValue({ maxDepth: 2 }), (name, value) => {
       try {
@@ -497,6 +497,6 @@ describe('a decisions file', () => {
         if (!(error instanceof UserError)) throw error;
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 60 });
+    await fc.assert(property, { seed: 1, numRuns: 60 });
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findImages, getProjectSources } from '../../../../src/input/discovery/index.ts';
 import { parseTemplate } from '../../../../src/input/template/index.ts';
 
@@ -215,7 +215,7 @@ test('reads any text in a build file without an exception or a path outside the 
     ...['services:\n a:\n  build: ', 'phases: ', 'jobs: ', 'AWS::CodeBuild::Project'],
   ];
   const names = ['compose.yml', 'buildspec.yml', 'Makefile', 'a.sh', '.github/workflows/a.yml'];
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(fc.constantFrom(...pieces), { maxLength: 14 }),
     async (parts) => {
       const texts = Object.fromEntries(names.map((name) => [name, parts.join('')]));

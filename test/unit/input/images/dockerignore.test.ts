@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDockerignore } from '../../../../src/input/images/index.ts';
 
 for (const [rules, path, expected] of [
@@ -23,11 +23,11 @@ for (const [rules, path, expected] of [
     assert.equal(parseDockerignore(rules)(path, true), expected);
   });
 
-test('a final exception keeps its file and its directory, whatever precedes it', () => {
+test('a final exception keeps its file and its directory, whatever precedes it', async () => {
   const rules = fc.string({ unit: fc.constantFrom(...'ab/*?![]\\^$.(-\n ') });
   const property = fc.property(rules, (text) => {
     const isExcluded = parseDockerignore(`${text}\n!a/b`);
     assert.deepEqual([isExcluded('a/b', true), isExcluded('a', false)], [false, false]);
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });

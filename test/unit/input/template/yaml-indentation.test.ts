@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   editTemplate,
   parseTemplate,
@@ -28,7 +28,7 @@ for (const [source, value] of CONTINUED) {
   });
 }
 
-test('the indentation of continuation lines never changes a value', () => {
+test('the indentation of continuation lines never changes a value', async () => {
   const indents = fc.array(fc.nat(8), { minLength: 1, maxLength: 5 });
   const property = fc.property(indents, indents, (first, second) => {
     const join = (widths: number[], word: string) =>
@@ -40,7 +40,7 @@ test('the indentation of continuation lines never changes a value', () => {
       a: { b: { c: `x${' x'.repeat(first.length)}`, d: second.map(() => 'z') } },
     });
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });
 
 test('a missing quote is still an error on its own line', () => {

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseEnvironmentFile } from '../../../../src/runtime/backends/containers/environment-files.ts';
 
-test('an environment file keeps each value as written, with either line ending', () => {
+test('an environment file keeps each value as written, with either line ending', async () => {
   const variables = fc.dictionary(
     fc.stringMatching(/^[A-Z]\w{0,8}$/),
     fc.stringMatching(/^[ -~]{2,20}$/),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(variables, fc.constantFrom('\n', '\r\n'), (given, ending) => {
       const lines = Object.entries(given).flatMap(([name, value]) => [
         `${name}=${value}`,

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isAllowed } from '../../../../src/runtime/docker/registry/http.ts';
 import { inspectImage } from '../../../../src/runtime/docker/registry/inspect-image.ts';
 import { parseImageReference } from '../../../../src/runtime/docker/registry/reference.ts';
@@ -57,7 +57,7 @@ test("applies Docker's naming defaults", () => {
   }
 });
 
-test('an accepted reference cannot change the path of a request', () => {
+test('an accepted reference cannot change the path of a request', async () => {
   const pieces = fc.array(
     fc.constantFrom('a', 'a.io/', '/', '.', '..', ':', '1', '@', '?', '#', '-'),
   );
@@ -67,7 +67,7 @@ test('an accepted reference cannot change the path of a request', () => {
     const path = `/v2/${reference.repository}/manifests/${reference.version}`;
     assert.equal(new URL(`https://${reference.host}${path}`).pathname, path);
   });
-  fc.assert(property, { seed: 1, numRuns: 2000 });
+  await fc.assert(property, { seed: 1, numRuns: 2000 });
 });
 
 test('only a local registry may use plain HTTP, and only on loopback', () => {

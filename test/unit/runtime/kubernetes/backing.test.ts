@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { V1PodStatus } from '@kubernetes/client-node';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { TaskId } from '../../../../src/base/common/index.ts';
 import { BackingError } from '../../../../src/runtime/containers/index.ts';
 import { createKubernetesHost } from '../../../../src/runtime/kubernetes/backing/host.ts';
@@ -123,12 +123,14 @@ test('an unreachable node and a name that is newer than the pod excuse a failure
 });
 
 if (supports('posixShell')) {
-  test('the script for files writes any bytes to any name', (t) => {
+  test('the script for files writes any bytes to any name', async (t) => {
     const folder = mkdtempSync(join(tmpdir(), 'overcast-files-'));
     t.after(() => rmSync(folder, { recursive: true }));
     const contents = [
       ...['-n', "'$(false)' %s \\n\n"].map((text) => Buffer.from(text)),
-      ...fc.sample(fc.uint8Array({ maxLength: 200 }), { seed: 1, numRuns: 50 }).map(Buffer.from),
+      ...(await fc.sample(fc.uint8Array({ maxLength: 200 }), { seed: 1, numRuns: 50 })).map(
+        Buffer.from,
+      ),
     ];
     const files = contents.map((content, index) => ({
       path: join(folder, `' $${index}`),

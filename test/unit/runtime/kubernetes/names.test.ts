@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readLabel, toDnsLabel, toMetadata } from '../../../../src/runtime/kubernetes/names.ts';
 
 const text = fc.oneof(fc.string({ size: 'large' }), fc.stringMatching(/^[aA_.-]{1,70}$/));
@@ -12,7 +12,7 @@ describe('Kubernetes names', () => {
     assert.equal(new Set(names.map(toDnsLabel)).size, names.length);
   });
 
-  it('maps any text to a DNS label, and to a label that can be read back', () => {
+  it('maps any text to a DNS label, and to a label that can be read back', async () => {
     const property = fc.property(text, text, (key, value) => {
       assert.match(toDnsLabel(value), /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/);
       const metadata = toMetadata({ [`x${key}`]: value });
@@ -20,6 +20,6 @@ describe('Kubernetes names', () => {
         assert.match(part, /^([a-z0-9]([-\w.]{0,61}[a-z0-9])?)?$/i);
       assert.equal(readLabel({ metadata }, `x${key}`), value);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseTaskVolumes } from '../../../../src/aws/ecs/requests/container-settings.ts';
 import type { WorkloadSpec } from '../../../../src/aws/task-runtime/index.ts';
 import {
@@ -167,7 +167,7 @@ test('a static host port belongs to the first task on a container instance', () 
   start('i-1', 80); // the task that failed holds nothing
 });
 
-test('any text reaches the container unchanged, and no secret is in the pod', () => {
+test('any text reaches the container unchanged, and no secret is in the pod', async () => {
   const pieces = fc.constantFrom(
     '$',
     '$$',
@@ -216,5 +216,5 @@ test('any text reaches the container unchanged, and no secret is in the pod', ()
       [plain, plain + secret],
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

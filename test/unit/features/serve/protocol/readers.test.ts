@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { QueryShapeSerializer } from '@aws-sdk/core/protocols';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { assertDefined, type JsonValue } from '../../../../../src/base/common/index.ts';
 import { decodeAwsChunked } from '../../../../../src/features/serve/protocol/aws-chunked.ts';
 import {
@@ -61,12 +61,12 @@ function serialize(schema: Schema, value: JsonValue): URLSearchParams {
 }
 
 for (const service of ['cloudformation', 'elasticloadbalancing', 'sts']) {
-  it(`the Query reader reads what the SDK writes for each ${service} operation`, () => {
+  it(`the Query reader reads what the SDK writes for each ${service} operation`, async () => {
     for (const schema of listInputs(service)) {
       const property = fc.property(generateValue(schema), (value) => {
         assert.deepEqual(checkInput(schema, readQuery(schema, serialize(schema, value))), value);
       });
-      fc.assert(property, { seed: 1, numRuns: 4 });
+      await fc.assert(property, { seed: 1, numRuns: 4 });
     }
   });
 }
@@ -80,7 +80,7 @@ it('the Query reader orders items by number', () => {
   assert.deepEqual(readQuery(schema, form), { StackStatusFilter: ['a', 'b'] });
 });
 
-it('the Query reader rejects arbitrary keys only with validation errors', () => {
+it('the Query reader rejects arbitrary keys only with validation errors', async () => {
   const schema = assertDefined(
     findModel('cloudformation')?.operations.get('CreateChangeSet'),
     'it exists',
@@ -99,10 +99,10 @@ it('the Query reader rejects arbitrary keys only with validation errors', () => 
       return error instanceof InputError;
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
-it('aws-chunked bodies decode to their content, and never when they are cut short', () => {
+it('aws-chunked bodies decode to their content, and never when they are cut short', async () => {
   const chunks = fc.array(fc.uint8Array({ minLength: 1, maxLength: 40 }));
   const property = fc.property(chunks, fc.nat(), fc.boolean(), (parts, cut, isSigned) => {
     const extension = isSigned ? ';chunk-signature=ab' : '';
@@ -121,5 +121,5 @@ it('aws-chunked bodies decode to their content, and never when they are cut shor
     const truncated = framed.subarray(0, cut % (framed.length + 1));
     assert.throws(() => decodeAwsChunked(truncated), { code: 'IncompleteBody' });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

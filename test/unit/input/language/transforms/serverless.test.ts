@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isObject, type JsonValue } from '../../../../../src/base/common/index.ts';
 import { parseTemplate } from '../../../../../src/input/template/index.ts';
 import { INVALID_SAM } from '../../../../support/invalid-sam.ts';
@@ -180,7 +180,7 @@ test('F43 names an unsupported SAM type, and corrects a misspelled one', () => {
   );
 });
 
-test('F43 any value in any place gives a model or a UserError', () => {
+test('F43 any value in any place gives a model or a UserError', async () => {
   const values = fc.constantFrom<JsonValue>(
     null,
     0,
@@ -218,5 +218,5 @@ test('F43 any value in any place gives a model or a UserError', () => {
       assert.ok(listErrors(body).every((message) => message !== ''));
     },
   );
-  fc.assert(property, { seed: 1, numRuns: Number(process.env['SEEDS'] ?? 60) });
+  await fc.assert(property, { seed: 1, numRuns: Number(process.env['SEEDS'] ?? 60) });
 });
