@@ -7,34 +7,55 @@
 set -euo pipefail
 # shellcheck source=scripts/shell/daemons.sh
 source "$(dirname "$0")/shell/daemons.sh"
+# shellcheck source=scripts/shell/docker-release.sh
+source "$(dirname "$0")/shell/docker-release.sh"
 
 NODE_VERSION=26.15.0
 
 (($# > 0)) || fail 'specify a command, or --install'
 ((EUID == 0)) || fail 'run this script as root'
 
-export WINEPREFIX=${XDG_CACHE_HOME:-$HOME/.cache}/overcast-cfn/wine-node-$NODE_VERSION
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/overcast-cfn/wine-trixie-node-$NODE_VERSION
+export WINEPREFIX=$cache/prefix
 export WINEPATH='C:\Program Files\nodejs'
 export WINEDEBUG=-all
 # Wine would offer to download .NET and a browser, and add entries to the desktop's menu.
 export WINEDLLOVERRIDES='mscoree=;mshtml=;winemenubuilder.exe='
 export LC_ALL=C.UTF-8 # The encoding of file names.
-# Windows does not have these, and the settings of a calling npm contain Linux paths.
-unset SHELL TMPDIR DISPLAY NODE NODE_EXTRA_CA_CERTS "${!npm_@}"
 
 list_missing() {
-  command -v wine >/dev/null || printf '%s\n' wine wine64
-  command -v ld >/dev/null || echo binutils
+  command -v mmdebstrap >/dev/null || echo mmdebstrap
   command -v ip >/dev/null || echo iproute2
 }
 
-create_prefix() {
-  rm -rf "$WINEPREFIX"
-  unshare --net wine winecfg -v win10 # Node.js refuses Wine's default, Windows 7.
-  wineserver --wait
+# Runs a program of Debian 13's Wine, with that release's libraries. V8 reserves memory with calls
+# that the Wine of Debian 12 lacks.
+run_wine() (
+  # Windows does not have these, and the settings of a calling npm contain Linux paths.
+  unset SHELL TMPDIR DISPLAY NODE NODE_EXTRA_CA_CERTS "${!npm_@}"
+  # shellcheck disable=SC2016 # The inner shell expands the arguments.
+  exec unshare --net --mount bash -c 'ip link set lo up && mount --bind "$0" /usr && exec "$@"' \
+    "$cache/root/usr" "/usr/lib/wine/$1" "${@:2}" 9>&-
+)
+
+install() {
+  rm -rf --one-file-system "$cache"
+  mkdir "$cache"
+  mmdebstrap --quiet --variant=extract --skip=setup/mknod --include=dash,libc-bin,wine,wine64 \
+    --aptopt="$(apt-config dump | grep -E '^Acquire::(https?::|Check-)' || true)" \
+    trixie "$cache/root" "deb [signed-by=$KEYRING] $(find_mirror) trixie main"
+  add_zlib
+  run_wine wine64 wineboot --init
+  run_wine wineserver --wait
   install_node "$WINEPREFIX/drive_c/Program Files/nodejs"
-  add_random_library
-  touch "$WINEPREFIX/.complete"
+  touch "$cache/.complete"
+}
+
+# Does what Wine's maintainer script does. Wine loads only a library with its mark from this directory.
+add_zlib() {
+  local library=$cache/root/usr/lib/x86_64-linux-gnu/wine/x86_64-windows/zlib1.dll
+  cp "$cache/root/usr/x86_64-w64-mingw32/lib/zlib1.dll" "$library"
+  printf 'Wine builtin DLL' | dd of="$library" bs=32 seek=2 conv=sync,notrunc status=none
 }
 
 # Creates the files of the official installer, from the npm registry.
@@ -45,24 +66,16 @@ install_node() {
   cp "$1"/node_modules/npm/bin/np{m,x}.cmd "$1"
 }
 
-# esbuild and TypeScript get random bytes from a library that is not part of Wine 8. This one has no
-# code: it forwards the call to RtlGenRandom.
-add_random_library() {
-  printf '%s\n' EXPORTS 'ProcessPrng = advapi32.SystemFunction036' >"$scratch/exports.def"
-  ld -m i386pep --shared --entry 0 "$scratch/exports.def" \
-    -o "$WINEPREFIX/drive_c/windows/system32/bcryptprimitives.dll"
-}
-
 stop_wine() {
-  wineserver --kill || true # It fails if the server of this prefix has already exited.
+  run_wine wineserver --kill || true # It fails if the server of this prefix has already exited.
   cat "$scratch/stdout"
   cat "$scratch/stderr" >&2
   rm -rf "$scratch"
 }
 
 install_missing list_missing
-mkdir -p "${WINEPREFIX%/*}"
-exec 9>"$WINEPREFIX.lock" # A prefix has one server, so runs take turns.
+mkdir -p "${cache%/*}"
+exec 9>"$cache.lock" # A prefix has one server, so runs take turns.
 flock 9
 scratch=$(mktemp -d)
 touch "$scratch"/{stdout,stderr}
@@ -70,10 +83,9 @@ trap stop_wine EXIT
 trap 'exit 129' HUP
 trap 'exit 130' INT
 trap 'exit 143' TERM
-[[ -e $WINEPREFIX/.complete ]] || create_prefix >&2 9>&-
+[[ -e $cache/.complete ]] || install >&2
 [[ $1 != --install ]] || exit 0
 
 # The output goes to files, because Wine does not turn a Linux pipe into a handle that Node.js accepts.
-unshare --net bash -c 'ip link set lo up && exec wine "$@"' wine "$@" \
-  >>"$scratch/stdout" 2>>"$scratch/stderr" 9>&- &
+run_wine wine64 "$@" >>"$scratch/stdout" 2>>"$scratch/stderr" &
 wait $!

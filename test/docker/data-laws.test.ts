@@ -125,9 +125,8 @@ describe('local data', () => {
       const earlier = await listObjects();
       const { steps, deploy, run, write, read, abandon, outside, emulator } = createProject(t);
       const names = Object.keys(steps);
-      const order = fc
-        .sample(fc.shuffledSubarray(names, { minLength: names.length }), { seed, numRuns: 1 })
-        .flat();
+      const orders = fc.shuffledSubarray(names, { minLength: names.length });
+      const order = (await fc.sample(orders, { seed, numRuns: 1 })).flat();
       const restore = async (printed: string) => {
         let next = '';
         for (const command of listRestoreCommands(printed)) next += (await run(command)).stderr;

@@ -58,13 +58,10 @@ const CHANGES: Record<string, Edit[]> = {
   'inconclusive run': [REMOTE],
 };
 
-const pick = <Item>(items: Item[], seed: number, count: number) =>
-  fc
-    .sample(fc.shuffledSubarray(items, { minLength: count, maxLength: count }), {
-      seed,
-      numRuns: 1,
-    })
-    .flat();
+async function pick<Item>(items: Item[], seed: number, count: number) {
+  const picks = fc.shuffledSubarray(items, { minLength: count, maxLength: count });
+  return (await fc.sample(picks, { seed, numRuns: 1 })).flat();
+}
 
 function readBlock(argv: string[], directory: string): string {
   const { code, stdout } = overcast([...argv, '--verbose'], directory);
@@ -75,14 +72,18 @@ function readBlock(argv: string[], directory: string): string {
 }
 
 for (const seed of listSeeds(SEEDS / 50))
-  test(`a change outside every input passes, seed ${seed}`, (t) => {
-    const [first, second] = pick([REMOTE, OUTSIDE, INVALID, MACRO], seed, 2);
+  test(`a change outside every input passes, seed ${seed}`, async (t) => {
+    const [first, second] = await pick([REMOTE, OUTSIDE, INVALID, MACRO], seed, 2);
     const base = {
       'web.json': writeService(REMOTE, first),
       'jobs.json': writeService(second),
       'api.json': writeService(),
     };
-    const paths = pick(['README.md', 'src/app.js', 'package.json', 'locales/en.json'], seed, 2);
+    const paths = await pick(
+      ['README.md', 'src/app.js', 'package.json', 'locales/en.json'],
+      seed,
+      2,
+    );
     const directory = createRepository(
       t,
       base,
@@ -96,7 +97,7 @@ for (const seed of listSeeds(SEEDS / 50))
   });
 
 for (const [index, [name, edits]] of Object.entries(CHANGES).entries())
-  test(`the printed block accepts its change and no other: ${name}`, (t) => {
+  test(`the printed block accepts its change and no other: ${name}`, async (t) => {
     const write = (...more: Edit[]) => ({ 'web.json': writeService(TABLES, ...more) });
     const directory = createRepository(t, write(), write(...edits));
     const { verdict } = overcastJson(STRICT, directory).result;
@@ -108,7 +109,7 @@ for (const [index, [name, edits]] of Object.entries(CHANGES).entries())
       (one) => one !== name && !(name === 'two removals' && one === 'removal'),
     );
     for (const seed of listSeeds(SEEDS / 200))
-      for (const other of pick(others, seed + index, 3))
+      for (const other of await pick(others, seed + index, 3))
         assert.notEqual(
           overcast(STRICT, writeFiles(directory, write(...(CHANGES[other] ?? [])))).code,
           0,
@@ -164,12 +165,12 @@ for (const [name, error] of Object.entries(ERRORS))
   });
 
 for (const seed of listSeeds(SEEDS / 100))
-  test(`an old error of a nested stack does not return as a failed rollback, seed ${seed}`, (t) => {
+  test(`an old error of a nested stack does not return as a failed rollback, seed ${seed}`, async (t) => {
     const nest = (TemplateURL: string, Parameters = {}) => ({
       Type: 'AWS::CloudFormation::Stack',
       Properties: { TemplateURL, Parameters },
     });
-    const users = pick(['Jobs', 'Mail', 'Reports'], seed, 1 + (seed % 2));
+    const users = await pick(['Jobs', 'Mail', 'Reports'], seed, 1 + (seed % 2));
     const Subnet = { 'Fn::GetAtt': 'Network.Outputs.SubnetId' };
     const write = (...more: Edit[]) => ({
       'network.json': JSON.stringify({
@@ -303,10 +304,9 @@ const LOOKS_GENERATED = [
 for (const seed of listSeeds(SEEDS / 200))
   for (const [kind, values] of LOOKS_GENERATED.entries())
     for (const isApp of [false, true])
-      test(`an entry does not accept another hash or time that ${isApp ? 'an app' : 'a template'} states, seed ${seed}.${kind}`, (t) => {
+      test(`an entry does not accept another hash or time that ${isApp ? 'an app' : 'a template'} states, seed ${seed}.${kind}`, async (t) => {
         const unique = fc.uniqueArray(values, { minLength: 3, maxLength: 3 });
-        const [base = {}, first = {}, second = {}] = fc
-          .sample(unique, { seed, numRuns: 1 })
+        const [base = {}, first = {}, second = {}] = (await fc.sample(unique, { seed, numRuns: 1 }))
           .flat()
           .map(
             (TableName): Record<string, string> =>
