@@ -65,7 +65,7 @@ export function measureCommand(
   usageFile ??= join(createDirectory(), 'usage.json');
   const result = spawnSync('bash', ['-c', script, 'bash', program, ...preload, ...args], {
     cwd,
-    // Node.js 20 reads extra certificates at every start, which would hide part of a ratio.
+    // Node.js can read extra certificates at every start, which would hide part of a ratio.
     env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, BENCH_USAGE: usageFile },
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     encoding: 'utf8',

@@ -1,8 +1,7 @@
 import { parseModule } from 'meriyah';
 
-const NOTHING = '__nothing';
 /** The text at which an expression of `editExpression` can start. It can also be part of a string. */
-const EXPRESSION_START = /\{\.\.\.|\bimport[(.]/g;
+const EXPRESSION_START = /\bimport[(.]/g;
 
 /**
  * Converts a minified ES module chunk to a script with `require`, `module` and `moduleUrl`. Imports become
@@ -30,16 +29,12 @@ export function asScript(text) {
     edits.push(...editExpression(findNode(program, index), index, text));
   // Without a prototype, V8 creates a dictionary and not a hidden class for each member.
   const exports = `module.exports={__proto__:null,__esModule:true,${exported}};`;
-  return `${imports.join('')}var ${NOTHING};${applyEdits(text, edits)}\n${exports}\n`;
+  return `${imports.join('')}${applyEdits(text, edits)}\n${exports}\n`;
 }
 
 /** Returns the edits of a node that starts at the index, each as its start, its end and its new text. */
-function editExpression({ type, start, end, properties, source }, index, text) {
+function editExpression({ type, start, end, source }, index, text) {
   if (start !== index) return [];
-  // Without an empty spread before `...a`, Node.js 20 clones `a` and creates a hidden class for each
-  // result, which slows all code that reads it.
-  if (type === 'ObjectExpression' && properties.length > 1)
-    return [[start, start + 1, `{...${NOTHING},`]];
   if (type === 'ImportExpression') {
     const specifier = text.slice(source.start, source.end);
     return [[start, end, `Promise.resolve(${specifier}).then(require)`]];

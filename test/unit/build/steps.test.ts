@@ -64,5 +64,4 @@ test('a chunk becomes a script with the same exports, and its strings stay as th
   const { get, ...values } = module.exports;
   assert.deepEqual(values, { __esModule: true, default: 'one', text: `${text}1`, url: 'file:' });
   assert.deepEqual(await get(), { id: 'two' });
-  assert.equal(script.match(/\{\.\.\.__nothing,/g).length, 2);
 });

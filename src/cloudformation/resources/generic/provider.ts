@@ -118,7 +118,6 @@ export function buildModel(
   const { desired } = request;
   const name = resolveResourceName(facts, request, random);
   const id = generateId(facts, random, env);
-  // Node.js 20 creates a new hidden class each time a literal adds properties to a leading spread.
   const inputs = { facts, env, random, store, name, id, ...request, nowMs };
   const attributes = getResourceDefinition(facts.typeName).attributes?.(inputs) ?? {};
   const model = copyJson(desired);
