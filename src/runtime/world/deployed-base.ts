@@ -58,6 +58,11 @@ export function identifyTaskFault(failure: TaskStartFailure): string {
   return JSON.stringify([kind, owner, contents ?? networkPath ?? grants ?? sharedCause ?? text]);
 }
 
+/** Whether a fault of `identifyTaskFault` is that the resource, or something in it, is missing. */
+export function lacksResource(fault: string, arn: string): boolean {
+  return fault.startsWith('["missing",') && fault.includes(arn);
+}
+
 /**
  * Lists what seems to stop the tasks of the deployed base, which run nevertheless. A fault that only
  * the order of creation caused is gone by now, so an update that brings it back still fails.

@@ -15,6 +15,7 @@ import {
   listStackTree,
   type Stack,
 } from '../../cloudformation/engine/index.ts';
+import { lacksResource } from './deployed-base.ts';
 import type { World } from './world.ts';
 
 const SECRET = 'AWS::SecretsManager::Secret';
@@ -48,8 +49,7 @@ export function canFillSecret(
   const steps = base?.secrets?.[arn];
   if (!isOwn || steps === undefined) return !isOwn;
   // Tasks of the base that run with the secret prove its contents, so no step is left.
-  if (base?.disproved.some((fault) => fault.startsWith('["missing"') && fault.includes(arn)))
-    return false;
+  if (base?.disproved.some((fault) => lacksResource(fault, arn))) return false;
   const { name, isOpen } = describeSecret(world, owner, arn);
   return isOpen || findSecretStep(steps, key === undefined ? {} : { name, key }) !== undefined;
 }

@@ -45,6 +45,20 @@ test('a stack that was never created holds no names, but the faults of its rever
   assert.ok(listNewCodes(result).includes('TASK-CANNOT-REACH'));
 });
 
+const ORDERS = { Orders: resource('S3::Bucket', {}) };
+for (const [fault, text] of Object.entries({
+  'is invalid': toTemplate({ ...ORDERS, Jobs: resource('SQS::Queue', { QueueName: ref('None') }) }),
+  'fails at a resource': toTemplate({ ...ORDERS, Jobs: resource('SQS::Queue', { Delay: 1 }) }),
+  'starts no task': toTemplate(ORDERS).replace('"ENABLED"', '"DISABLED"'),
+}))
+  test(`a new stack name leaves the data behind, also after a commit that ${fault}`, async (t) => {
+    const sound = { 'web.json': toTemplate(ORDERS), ...deploy('shop') };
+    const history = [sound, { 'web.json': text }];
+    assert.equal((await checkLast(t, [...history, sound])).code, 0);
+    const { code, result } = await checkLast(t, [...history, { ...sound, ...deploy('store') }]);
+    assert.deepEqual([code, listNewCodes(result).includes('DATA-LOSS')], [6, true]);
+  });
+
 test('a fault of a first creation does not show that a stack was never created', async (t) => {
   const Worker = resource('Lambda::Function', {
     Runtime: 'nodejs12.x',
