@@ -16,7 +16,7 @@ const { metafile } = await build({
   bundle: true,
   minify: true,
   platform: 'node',
-  target: 'node20',
+  target: 'node20', // The oldest supported VS Code runs extensions in this version.
   external: ['vscode'],
   metafile: true,
 });
