@@ -47,8 +47,8 @@ function bundle(name, input) {
     format: 'cjs',
     platform: 'node',
     target: 'node26',
-    // chalk is published only as an ES module. dockerode is a development dependency, because
-    // its unused dependencies would add a third to an installation.
+    // chalk is published only as an ES module. dockerode and tar-stream are development
+    // dependencies, because their unused dependencies would add half to an installation.
     external: Object.keys(dependencies).filter((name) => name !== 'chalk'),
     plugins: [omitPackages()],
     metafile: true,
