@@ -9,9 +9,9 @@ export function decodeText(bytes: Uint8Array): string {
   return legacyHookDecode(bytes as Uint8Array<ArrayBuffer>, 'utf-8');
 }
 
-/** Whether a text starts as UTF-16 does if it is decoded as UTF-8. Binary data does not. */
+/** Whether a text looks as UTF-16 does if it is decoded as UTF-8. Binary data has longer runs of nulls. */
 export function hasNullLetters(text: string): boolean {
-  return /^\0?(?:[\t-~]\0){3}/.test(text);
+  return text.includes('\0') && !text.includes('\0\0\0') && /(?:[\t-~]\0){4}/.test(text);
 }
 
 export const NULL_LETTERS = 'it has null bytes between its letters';

@@ -3,6 +3,7 @@ import { memoizeWeakly } from '../../../base/common/index.ts';
 import { existsSync, join } from '../../../base/host/index.ts';
 import { listCopySources } from '../../images/index.ts';
 import type { ProjectFiles } from '../model.ts';
+import { readOrMark } from '../unread.ts';
 import { isSidecarName, listKeywords, splitWords } from './names.ts';
 
 const FILE_NAME = /^(?:(?:docker|container)file(?:[._-](.+))?|(.+)[._-]dockerfile)$/i;
@@ -49,7 +50,7 @@ export function isDeployableBelow(
 ): boolean {
   const path = dockerfile.split('/').slice(shared).join('/');
   if (isAuxiliaryName(path) || isSidecarName(path)) return false;
-  const text = files.read(dockerfile) ?? '';
+  const text = readOrMark(files, dockerfile);
   return /^\s*FROM\s/im.test(text) && !OTHER_RUNTIME.test(text);
 }
 

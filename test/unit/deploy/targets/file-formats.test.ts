@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { decodeText } from '../../../../src/base/common/index.ts';
 import { readParameters } from '../../../../src/deploy/targets/parameters-file.ts';
@@ -196,8 +197,21 @@ for (const order of ['LE', 'BE'])
     }
   });
 
+test('a template without a byte order mark is refused, whichever characters it starts with', async (t) => {
+  const comment = fc.string({ unit: fc.constantFrom(...'# a注文　Ā🚀é'), maxLength: 12 });
+  const property = fc.property(comment, fc.boolean(), (text, isLittle) => {
+    const bytes = toUtf16(`#${text}\n${TEMPLATE}`);
+    const files = { 'web.yml': TEMPLATE, 'other.yml': isLittle ? bytes : bytes.swap16() };
+    const { code, stdout, stderr } = overcast(['check'], writeProjectFolder(t, files));
+    assert.equal(code, 2);
+    assert.match(stdout + stderr, /other\.yml: it has null bytes/);
+  });
+  await fc.assert(property, { seed: 1, numRuns: 12 });
+});
+
 const FILES = {
   'web.yml': TEMPLATE,
+  Dockerfile: 'FROM node:26\nCMD ["node", "server.js"]\n',
   'deploy.sh':
     'aws cloudformation deploy --template-file web.yml --stack-name web --parameter-overrides Count=2\n',
   'overcast-cfn.yml': 'region: eu-west-1\n',
@@ -208,6 +222,7 @@ const FILES = {
 const COMMANDS = {
   'deploy.sh': 'check',
   'overcast-cfn.yml': 'check',
+  Dockerfile: 'check',
   'in/values': 'deploy web.yml --runtime simulation --parameters-file in/values',
   'in/story': 'deploy web.yml --runtime simulation --scenario in/story',
   'in/log': 'explain --evidence in/log',
@@ -227,7 +242,7 @@ test('the change that saves a file as UTF-8 passes, and binary files and test da
     writeProjectFolder(t, {
       'web.yml': toUtf16(TEMPLATE),
       'deploy.sh': toUtf16(FILES['deploy.sh']),
-      'bin/deploy': Buffer.from([0x7f, 0x45, 0x4c, 0x46, 2, 1, 1, 0, 0, 0]),
+      'bin/deploy': Buffer.from([0x7f, 0x45, 0x4c, 0x46, 2, 1, 1, 0, 0, 0, ...toUtf16('name')]),
       'test/fixtures/old.yml': toUtf16(TEMPLATE),
     }),
   );
