@@ -180,10 +180,7 @@ function createSizeError(): UserError {
   });
 }
 
-/**
- * Characters that YAML 1.1 forbids. The class must not extend to U+FFFF: up to Node 24, V8's
- * linear-time engine (see `enableRegExpFallback`) would then match every character.
- */
+/** Characters that YAML 1.1 forbids. */
 const UNPRINTABLE = /[^\t\n\r\u0020-\u007e\u0085\u00a0-\ufffd]/;
 
 /** JSON strings may contain unprintable characters, so only NUL is rejected there. */
