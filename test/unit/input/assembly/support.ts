@@ -5,8 +5,11 @@ import type { TestContext } from 'node:test';
 
 /** Creates a temporary folder. File contents other than strings are written as JSON. */
 export function createFolder(t: TestContext, files: { readonly [name: string]: unknown }): string {
-  const folder = mkdtempSync(join(tmpdir(), 'overcast-cfn-assembly-'));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  // The parent of an assembly is its project, which must not have the files of other tests.
+  const project = mkdtempSync(join(tmpdir(), 'overcast-cfn-assembly-'));
+  t.after(() => rmSync(project, { recursive: true, force: true }));
+  const folder = join(project, 'assembly');
+  mkdirSync(folder);
   for (const [name, content] of Object.entries(files)) {
     const file = join(folder, name);
     mkdirSync(dirname(file), { recursive: true });
