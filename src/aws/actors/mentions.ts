@@ -45,7 +45,7 @@ const PATH_KINDS: ReadonlySet<SubjectKind | undefined> = new Set([
 /** Whether the text contains the whole name, alone or in an ARN, URI, command or JSON string. */
 export function containsName(text: string, name: string, kind?: SubjectKind): boolean {
   if (name === '' || !text.includes(name)) return false;
-  const escaped = name.replace(/[^\w]/g, '\\$&');
+  const escaped = RegExp.escape(name);
   const start = /^\w/.test(name) ? '(?<![\\w-])' : '';
   const end = PATH_KINDS.has(kind) ? '(?![\\w-]|[./]\\w)' : '(?![\\w-])';
   return new RegExp(`${start}${escaped}${end}`).test(text);

@@ -22,7 +22,7 @@ export {
 export { listGrantedActions } from './granted-actions.ts';
 export { type LogWriter, mayAllowLogDelivery } from './log-delivery.ts';
 export { findManagedPolicyPath } from './managed-policies.ts';
-export { matchesGlob, matchPolicyPattern } from './patterns.ts';
+export { matchPolicyPattern } from './patterns.ts';
 export { evaluateEndpointPolicy, isAllowedByResourcePolicy } from './resource-policies.ts';
 export type { IamPolicy, IamSnapshot, RegionalStores } from './snapshot.ts';
 export { countStoreChanges, findProfileRole, findRole, getIamSnapshot } from './snapshot.ts';

@@ -1,4 +1,4 @@
-import { DEFAULT_ACCOUNT, DEFAULT_REGION } from '../../base/common/index.ts';
+import { DEFAULT_ACCOUNT, DEFAULT_REGION, matchesGlob } from '../../base/common/index.ts';
 
 /** Three-valued logic: `maybe` means that the result depends on something unknown. */
 export type PolicyMatch = 'yes' | 'no' | 'maybe';
@@ -70,31 +70,4 @@ function matchText(pattern: string, text: string): PolicyMatch {
   if (glob === pattern && matchesGlob(pattern, text, false)) return 'yes';
   const isKnown = glob === pattern && !WILDCARD.test(text);
   return !isKnown && text !== '*' && matchesGlob(glob, text, true) ? 'maybe' : 'no';
-}
-
-/** Tracks all pattern positions at once to avoid exponential backtracking. */
-export function matchesGlob(pattern: string, text: string, allowsUnknown = false): boolean {
-  let positions = skipWildcards(pattern, new Set([0]));
-  for (const character of text) {
-    const next = new Set<number>();
-    for (const position of positions) {
-      const expected = pattern[position];
-      if (expected === '*') next.add(position);
-      else if (expected === '?' || expected === character) next.add(position + 1);
-      else if (allowsUnknown && character === '?' && expected !== undefined) next.add(position + 1);
-    }
-    if (allowsUnknown && character === '*') {
-      for (let position = Math.min(...positions); position <= pattern.length; position += 1)
-        next.add(position);
-    }
-    if (next.size === 0) return false;
-    positions = skipWildcards(pattern, next);
-  }
-  return positions.has(pattern.length);
-}
-
-/** A `*` also matches the empty string. */
-function skipWildcards(pattern: string, positions: Set<number>): Set<number> {
-  for (const position of positions) if (pattern[position] === '*') positions.add(position + 1); // The loop also visits added positions.
-  return positions;
 }

@@ -5,10 +5,10 @@ import {
   getMember,
   type JsonObject,
   type JsonValue,
+  matchesGlob,
   parseObject,
   toArray,
 } from '../../base/common/index.ts';
-import { matchesGlob } from '../iam/index.ts';
 import {
   containsUnresolved,
   findResource,

@@ -262,4 +262,5 @@ export {
   UserError,
 } from './user-error.ts';
 export { type Note, type NoteKind, REMINDER_MS, reportWait, SILENT_WAIT_MS } from './waits.ts';
+export { matchesGlob, matchesWildcard } from './wildcards.ts';
 export { reportWork, WORK_CHANNEL, type Work } from './work.ts';

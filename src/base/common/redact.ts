@@ -25,7 +25,7 @@ export function redactValues(text: string, redactions: readonly Redaction[]): st
 }
 
 function toPattern(value: string): string {
-  const literal = value.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&');
+  const literal = RegExp.escape(value);
   return value.length < MIN_SUBSTRING_LENGTH ? `(?<![\\w])${literal}(?![\\w])` : literal;
 }
 

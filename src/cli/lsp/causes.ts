@@ -58,7 +58,7 @@ export function listParameterValues(
     const { kind, input, name, source, stackName = finding.stackName } = origin;
     const value = findRootStack(snapshot, stackName)?.inputs?.parameters[name];
     if (input !== 'parameter' || value === undefined || !(source || kind === 'given')) return [];
-    const literal = value.replace(/[^\w\s]/g, '\\$&');
+    const literal = RegExp.escape(value);
     const pattern = new RegExp(
       `(?<![\\w-])${name}${ASSIGNMENT}${literal}(?![^\\s"',}\\]\\\\])`,
       'g',

@@ -1,4 +1,10 @@
-import { isObject, type JsonObject, type JsonValue, wrapInArray } from '../../base/common/index.ts';
+import {
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  matchesWildcard,
+  wrapInArray,
+} from '../../base/common/index.ts';
 import { ENGINE_FAILURES, type EngineFailure } from './failures.ts';
 import type { StackResource } from './model.ts';
 
@@ -53,8 +59,5 @@ function applies(
 
 /** `*` is a wildcard. */
 function matchesAny(patterns: JsonValue | undefined, text: string): boolean {
-  return wrapInArray(patterns).some((pattern) => {
-    const pieces = String(pattern).split('*').map(RegExp.escape);
-    return new RegExp(`^${pieces.join('.*')}$`).test(text);
-  });
+  return wrapInArray(patterns).some((pattern) => matchesWildcard(String(pattern), text));
 }

@@ -91,5 +91,5 @@ function listRenamed(old: Fault, next: Fault): readonly string[] {
 /** Matches the longest of the texts, and nothing if there are none. */
 function toPattern(texts: readonly string[]): string {
   const sorted = texts.toSorted((a, b) => b.length - a.length);
-  return sorted.map((text) => text.replace(/[^\w\s]/g, '\\$&')).join('|') || '(?!)';
+  return sorted.map(RegExp.escape).join('|') || '(?!)';
 }

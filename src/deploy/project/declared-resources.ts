@@ -1,12 +1,12 @@
 // Lists the resources of stacks without deploying them, because no service needs a pipeline's stack.
 
-import { matchesGlob } from '../../aws/iam/index.ts';
 import {
   getAtPath,
   getMember,
   getOwnMember,
   type JsonObject,
   type JsonValue,
+  matchesGlob,
   toObject,
   UNKNOWN_PART,
 } from '../../base/common/index.ts';

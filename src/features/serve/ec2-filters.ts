@@ -1,9 +1,9 @@
-import { matchesGlob } from '../../aws/iam/index.ts';
 import {
   collectAtPath,
   filterObjects,
   type JsonObject,
   type JsonValue,
+  matchesGlob,
   toArray,
 } from '../../base/common/index.ts';
 import { ApiError } from './protocol/index.ts';

@@ -1,4 +1,4 @@
-import { MASK, suggestName, UserError } from '../../base/common/index.ts';
+import { MASK, matchesWildcard, suggestName, UserError } from '../../base/common/index.ts';
 import type { Assembly, StackArtifact } from './model.ts';
 
 const NAMES_SHOWN_MAX = 10;
@@ -31,17 +31,11 @@ export function selectStacks(
 
 /** Whether the pattern selects the stack itself, rather than as a dependency. */
 export function matchesStack(stack: StackArtifact, pattern: string): boolean {
-  return listNames(stack).some(createMatcher(pattern));
+  return listNames(stack).some((name) => matchesWildcard(pattern, name));
 }
 
 function listNames({ id, stackName, displayName }: StackArtifact): readonly string[] {
   return [stackName, id, displayName];
-}
-
-function createMatcher(pattern: string): (name: string) => boolean {
-  const pieces = pattern.split(/\*+/).map((piece) => piece.replace(/[\\^$.|?+()[\]{}]/g, '\\$&'));
-  const expression = new RegExp(`^${pieces.join('.*')}$`, 's');
-  return (name) => expression.test(name);
 }
 
 function createUnknownStackError(

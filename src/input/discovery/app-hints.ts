@@ -178,7 +178,7 @@ export function readExample({ directory }: ProjectFiles, path: string): string {
 
 function listAssignedValues(text: string, kind: string, name: string): readonly string[] {
   const start = kind === 'context' ? '(?:-c|--context)[ =]["\']?' : String.raw`(?:^|\s)`;
-  const key = name.replace(/\W/g, '\\$&');
+  const key = RegExp.escape(name);
   const pattern = new RegExp(`${start}${key}=(?:"([^"\\n]*)"|'([^'\\n]*)'|([^\\s"'\`]*))`, 'gm');
   // A backslash can escape a quote or continue a line.
   return [...text.replace(/\\(?=["']|$)/gm, '').matchAll(pattern)]

@@ -166,7 +166,7 @@ function copyFile(copy: WorkTreeCopy, source: string, target: string): void {
 export function relocatePaths(copy: WorkTreeCopy, text: string, found?: Set<string>): string {
   const roots = [copy.workTree, ...copy.environments];
   // A root can contain characters that otherwise end a path.
-  const starts = [...roots.map((one) => one.replace(/[^\w/]/g, '\\$&')), PATH_START].join('|');
+  const starts = [...roots.map(RegExp.escape), PATH_START].join('|');
   const paths = new RegExp(
     `(?<=^|[^\\w.})/]|file:///?)(?:${starts})(?<!file:/)${PATH_CHARACTER}*(?=((?: ${PATH_CHARACTER}+){0,4}))`,
     'g',

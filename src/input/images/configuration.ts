@@ -72,7 +72,7 @@ function maskInvented(text: string, invented: readonly string[]): string {
   const literals = invented
     .filter((value) => value !== '' && text.includes(value))
     .toSorted((a, b) => b.length - a.length)
-    .map((value) => value.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+    .map(RegExp.escape);
   if (literals.length === 0) return text;
   return text.replace(new RegExp(`(?<!\\w)(${literals.join('|')})(?!\\w)`, 'g'), UNKNOWN);
 }

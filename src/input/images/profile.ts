@@ -1,3 +1,4 @@
+import { matchesWildcard } from '../../base/common/index.ts';
 import { toRepositoryName } from './image-name.ts';
 
 /** What is known about an image without running it. An omitted field is unknown. Persisted. */
@@ -116,9 +117,7 @@ export function findProfileKey(keys: readonly string[], image: string): string |
     .toSorted((a, b) => b.length - a.length)
     .find((key) => {
       if (key.startsWith('*:') && !key.includes('*', 1)) return image.endsWith(key.slice(1));
-      const literals = key.split('*').map((text) => text.replace(/[^\w/-]/g, '\\$&'));
-      const pattern = new RegExp(`(^|/)${literals.join('.*')}$`);
-      return names.some((name) => pattern.test(name));
+      return names.some((name) => matchesWildcard(key, name) || matchesWildcard(`*/${key}`, name));
     });
 }
 

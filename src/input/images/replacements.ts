@@ -1,3 +1,4 @@
+import { matchesWildcard } from '../../base/common/index.ts';
 import { UNKNOWN } from './shell.ts';
 
 /** A local image for the containers that fit two patterns, which can contain `UNKNOWN`. Persisted. */
@@ -17,16 +18,7 @@ interface NamedImage {
 
 /** Whether a text can be the value of a pattern, in which `UNKNOWN` stands for any text. */
 export function fitsPattern(pattern: string, text: string): boolean {
-  const [first = '', ...rest] = pattern.split(UNKNOWN);
-  const last = rest.pop();
-  if (last === undefined) return text === first;
-  let position = first.length;
-  for (const part of rest) {
-    const index = text.indexOf(part, position);
-    if (index < 0) return false;
-    position = index + part.length;
-  }
-  return text.startsWith(first) && text.slice(position).endsWith(last);
+  return matchesWildcard(pattern, text, UNKNOWN);
 }
 
 /** Returns the local image of the first replacement that selects a container. */

@@ -1,3 +1,4 @@
+import { matchesWildcard } from '../../base/common/index.ts';
 import type { ImageBehavior, Scenario } from './scenario.ts';
 
 /** By default, the pull succeeds and the process runs forever. */
@@ -63,22 +64,7 @@ function findBestMatch<T>(entries: { readonly [pattern: string]: T }, name: stri
   let best: string | undefined;
   for (const pattern of Object.keys(entries)) {
     if (best !== undefined && pattern.length <= best.length) continue;
-    if (matches(pattern, name)) best = pattern;
+    if (matchesWildcard(pattern, name)) best = pattern;
   }
   return best === undefined ? undefined : entries[best];
-}
-
-/** Matching each literal segment at its earliest position needs no backtracking. */
-function matches(pattern: string, image: string): boolean {
-  const [head = '', ...rest] = pattern.split('*');
-  const tail = rest.pop();
-  if (tail === undefined) return pattern === image;
-  if (!image.startsWith(head)) return false;
-  let from = head.length;
-  for (const piece of rest) {
-    const at = image.indexOf(piece, from);
-    if (at === -1) return false;
-    from = at + piece.length;
-  }
-  return image.length - tail.length >= from && image.endsWith(tail);
 }

@@ -45,7 +45,7 @@ export function createPathShortener(
     if (child !== undefined) prefixes.set(steps.slice(0, depth + 1).join('/'), child);
   }
   if (prefixes.size === 0) return (text) => text;
-  const choices = [...prefixes.keys()].map((prefix) => prefix.replace(/\W/g, '\\$&')).join('|');
+  const choices = [...prefixes.keys()].map(RegExp.escape).join('|');
   const pattern = new RegExp(`(?<![\\w/:.'"-])(?:${choices})(?![\\w-]|\\.\\w)`, 'g');
   return (text) => text.replace(pattern, (prefix) => prefixes.get(prefix) ?? prefix);
 }

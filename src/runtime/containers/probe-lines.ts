@@ -26,6 +26,6 @@ export function omitProbeLines(
 
 /** Matches a whole path, on its own or in a URL. Color codes can surround it. */
 function toPattern(paths: readonly string[]): RegExp {
-  const literals = paths.map((path) => path.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  const literals = paths.map(RegExp.escape);
   return new RegExp(`(?:[\\s"'=]|://[^\\s/]+)(?:${literals.join('|')})(?![\\w/.?%-])`);
 }

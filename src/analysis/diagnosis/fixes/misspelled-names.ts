@@ -42,7 +42,7 @@ export function preferAllowedName(
         : kind === 'log-group'
           ? [['LogConfiguration', 'Options', 'awslogs-group']]
           : filterObjects(container['Secrets']).map((_, at) => ['Secrets', at, 'ValueFrom']);
-    const whole = new RegExp(`(?<=^|[:/])${name.replace(/[.+]/g, '\\$&')}(?=$|[:@])`);
+    const whole = new RegExp(`(?<=^|[:/])${RegExp.escape(name)}(?=$|[:@])`);
     return paths.flatMap((path) => {
       const old = String(getAtPath(container, path));
       const at = ['ContainerDefinitions', index, ...path];

@@ -1,11 +1,11 @@
 /** Finds buckets and image repositories that cannot be empty, because other resources fill them. */
-import { matchesGlob } from '../../../aws/iam/index.ts';
 import {
   collectAtPath,
   filterObjects,
   isEcsServiceType,
   type JsonObject,
   type JsonValue,
+  matchesGlob,
 } from '../../../base/common/index.ts';
 import type { StackResource } from '../../../cloudformation/engine/index.ts';
 import { isCustomType } from '../../../input/language/index.ts';

@@ -1,12 +1,13 @@
 // Asks IAM's policy simulation, and keeps only the denials that hold for the real request.
 
-import { coversAction, matchesGlob, matchResource } from '../../../aws/iam/index.ts';
+import { coversAction, matchResource } from '../../../aws/iam/index.ts';
 import {
   filterObjects,
   getPartition,
   isObject,
   type JsonObject,
   type JsonValue,
+  matchesGlob,
 } from '../../../base/common/index.ts';
 import { type AccountReader, type Aws, readAll } from '../../../base/sdk/index.ts';
 import {

@@ -1,3 +1,4 @@
+import { matchesGlob } from '../../../base/common/index.ts';
 import { getScope } from '../adopt/services.ts';
 import { getAdoptedNames } from '../manifest/layout.ts';
 import type { Migration } from '../manifest/model.ts';
@@ -93,9 +94,5 @@ function checkClaims({ inventory, facts, answers, block }: Resolver, serviceAddr
 }
 
 function matchesHost(pattern: string, host: string): boolean {
-  const source = pattern
-    .replace(/[^\w*?-]/g, '\\$&')
-    .replace(/\*+/g, '.*')
-    .replaceAll('?', '.');
-  return new RegExp(`^${source}$`, 'i').test(host);
+  return matchesGlob(pattern.toLowerCase(), host.toLowerCase());
 }

@@ -1,7 +1,7 @@
 // Decides whether a job gets a file from another job.
 
 import { posix } from 'node:path';
-import type { JsonValue } from '../../../base/common/index.ts';
+import { type JsonValue, matchesWildcard } from '../../../base/common/index.ts';
 import type { ProjectCommand } from './model.ts';
 import { toText } from './sources.ts';
 
@@ -37,13 +37,5 @@ export function listReceived({ received = [] }: ProjectCommand, file: string): R
 
 /** A wildcard can also match several folders, and a directory includes its content. */
 function includesPath(pattern: string, path: string): boolean {
-  if (pattern === '.') return true;
-  const [first = '', ...parts] = `${pattern}/`.split(/\*\*\/|\*/);
-  const text = `${path}/`;
-  let end = text.startsWith(first) ? first.length : -1;
-  for (const part of parts) {
-    const start = end < 0 ? -1 : text.indexOf(part, end);
-    end = start < 0 ? -1 : start + part.length;
-  }
-  return end >= 0;
+  return pattern === '.' || matchesWildcard(`${pattern}/*`.replaceAll('**/', '*'), `${path}/`);
 }

@@ -1,5 +1,6 @@
 // While commands are read, an unknown part of a text is a marker that holds the number of its origin.
 
+import { matchesGlob } from '../../../base/common/index.ts';
 import { UNKNOWN } from '../../images/index.ts';
 import type { CommandText, UnknownOrigin } from './model.ts';
 
@@ -93,12 +94,5 @@ export function matchPattern(pattern: string, text: string): boolean | undefined
   if (pattern === '*') return true;
   if (!isKnown(pattern + text) || /[[(]/.test(pattern) || pattern.length * text.length > 20_000)
     return undefined;
-  let [at, index, star, resume] = [0, 0, -1, 0];
-  while (index < text.length) {
-    if (pattern[at] === '*') [star, resume] = [at++, index];
-    else if (pattern[at] === '?' || pattern[at] === text[index]) [at, index] = [at + 1, index + 1];
-    else if (star < 0) return false;
-    else [at, index] = [star + 1, ++resume];
-  }
-  return /^\**$/.test(pattern.slice(at));
+  return matchesGlob(pattern, text);
 }

@@ -139,7 +139,7 @@ function mayHaveStage(app: ProjectApp, name: string, files: ProjectFiles): boole
 }
 
 function mentions({ directory }: ProjectApp, name: string, files: ProjectFiles): boolean {
-  const word = name.replace(/\W/g, '\\$&');
+  const word = RegExp.escape(name);
   const text = readAppSource(files, directory) + files.read(posix.join(directory, 'cdk.json'));
   return new RegExp(`["']${word}["']|\\b${word}:`).test(text);
 }

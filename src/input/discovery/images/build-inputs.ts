@@ -53,13 +53,13 @@ export function mayProvidePath(
   );
   return isMentioned(
     files,
-    new RegExp(`(?<![\\w.-])(${absent.map(toPattern).join('|')})(?![\\w-])`),
+    new RegExp(`(?<![\\w.-])(${absent.map(RegExp.escape).join('|')})(?![\\w-])`),
   );
 }
 
 /** Whether the project builds an image of this name, or passes a build context under it. */
 export function mayProvideImage(project: string, name: string): boolean {
-  const own = toPattern(name);
+  const own = RegExp.escape(name);
   const pattern = `(-t|--tag|docker tag \\S+|image:|tags:)[ =]["']?${own}(:latest)?(["'\\s]|$)|build-context|additional_contexts`;
   return isMentioned(listRepositoryFiles(project), new RegExp(pattern));
 }
@@ -87,8 +87,4 @@ function isIgnored(files: ProjectFiles, path: string): boolean {
     folder += `${name}/`;
   }
   return false;
-}
-
-function toPattern(text: string): string {
-  return text.replace(/\W/g, '\\$&');
 }

@@ -1,9 +1,13 @@
 // Gives a bucket in the emulator its CORS rules and its public read access.
 
-import { matchesGlob } from '../../../aws/iam/index.ts';
 import { listKnownStrings, type ResourceStore } from '../../../aws/resources/index.ts';
 import { findPublicAccess, listDeniedKeys } from '../../../aws/s3/index.ts';
-import { filterObjects, getMember, type JsonObject } from '../../../base/common/index.ts';
+import {
+  filterObjects,
+  getMember,
+  type JsonObject,
+  matchesGlob,
+} from '../../../base/common/index.ts';
 import type { World } from '../../world/index.ts';
 import type { EmulatorClient } from './client.ts';
 

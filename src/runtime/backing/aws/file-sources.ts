@@ -1,13 +1,13 @@
 // Lists the files that buckets get: the directories of the configuration, and the CDK's BucketDeployments.
 
 import { dirname } from 'node:path';
-import { matchesGlob } from '../../../aws/iam/index.ts';
 import { listKnownStrings } from '../../../aws/resources/index.ts';
 import {
   isDotenvFile,
   isNamedResource,
   type LocalBucket,
   listStackNames,
+  matchesGlob,
   toArray,
   toKeyPrefix,
   toObject,

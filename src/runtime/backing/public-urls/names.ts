@@ -10,8 +10,7 @@ import {
   listResourcesOfType,
 } from '../../../aws/resources/index.ts';
 import type { ContainerDefinition } from '../../../aws/task-runtime/index.ts';
-import { filterObjects, toArray } from '../../../base/common/index.ts';
-import { toWildcardRegex } from '../load-balancers/haproxy-text.ts';
+import { filterObjects, matchesGlob, toArray } from '../../../base/common/index.ts';
 import { listDomainNames } from '../load-balancers/host-candidates.ts';
 import type { ProxyPlan } from '../load-balancers/plan.ts';
 import { ANY_PATH, parseOrigin, type Site, splitOrigin, type Upstream } from './site.ts';
@@ -194,5 +193,5 @@ function isPattern(name: string): boolean {
 }
 
 function matchesHost(pattern: string, host: string): boolean {
-  return new RegExp(`^${toWildcardRegex(pattern)}$`, 'i').test(host);
+  return matchesGlob(pattern.toLowerCase(), host.toLowerCase());
 }

@@ -144,7 +144,7 @@ function listMissingSources(text: string, reason: string): readonly string[] {
   const words = paths.match(paths.startsWith('[') ? /"[^"]*"/g : /\S+/g) ?? [];
   const sources = words.slice(0, -1).map((word) => word.replaceAll('"', ''));
   const named = sources.filter((source) => {
-    const path = source.replace(/^(\.*\/)+|\/$/g, '').replace(/[^\w]/g, '\\$&');
+    const path = RegExp.escape(source.replace(/^(\.*\/)+|\/$/g, ''));
     return new RegExp(`[ /"]${path}/?[": ]`).test(reason);
   });
   const missing = named.length > 0 ? named : sources;

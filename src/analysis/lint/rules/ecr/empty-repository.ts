@@ -176,5 +176,5 @@ function toReferencePattern({
 }: LintResource): RegExp {
   const reference = `["{]${logicalId}["}.]`;
   if (typeof name !== 'string') return new RegExp(reference);
-  return new RegExp(`${reference}|\\.dkr\\.ecr\\.[^/]+/${name.replace(/[^\w/-]/g, '\\$&')}[:@"]`);
+  return new RegExp(`${reference}|\\.dkr\\.ecr\\.[^/]+/${RegExp.escape(name)}[:@"]`);
 }

@@ -77,7 +77,7 @@ function listNamedResources({
     const { nameProperty = '', toPattern } = NAMED_TYPES[type] ?? {};
     const name = properties[nameProperty];
     if (typeof name !== 'string' || toPattern === undefined) return [];
-    const literal = name.replace(/[\\^$.|?+()[\]{}]/g, '\\$&');
+    const literal = RegExp.escape(name);
     return [{ name, pattern: new RegExp(toPattern(literal)), stackName }];
   });
 }

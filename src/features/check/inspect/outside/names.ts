@@ -3,6 +3,7 @@
 import {
   formatCommandLine,
   isMisspelling,
+  matchesWildcard,
   quoteShellWord,
   replacePipelineTokens,
   UNKNOWN_PART,
@@ -88,20 +89,10 @@ export function isSame(a: Named, b: Named): boolean {
 
 /** Whether the unknown parts of one name can make it the other. */
 export function mayBeSame(a: Named, b: Named): boolean {
-  return sharesPlace(a, b) && compareNames(a, b, (x, y) => covers(x, y) || covers(y, x));
-}
-
-function covers(pattern: string, text: string): boolean {
-  const [first = '', ...middle] = pattern.split('*');
-  const last = middle.pop();
-  if (last === undefined || !text.startsWith(first)) return pattern === text;
-  let end = first.length;
-  for (const part of middle) {
-    const start = text.indexOf(part, end);
-    if (start < 0) return false;
-    end = start + part.length;
-  }
-  return text.slice(end).endsWith(last);
+  return (
+    sharesPlace(a, b) &&
+    compareNames(a, b, (x, y) => matchesWildcard(x, y) || matchesWildcard(y, x))
+  );
 }
 
 /** Whether only the place, case, separators or one misspelled word differ. `db-host` is not near `db-port`. */

@@ -90,7 +90,7 @@ export function listStandIns(name: string, env: Environment): readonly string[] 
 }
 
 function listChoices(name: string, error: string): readonly string[] {
-  const key = name.replace(/\W/g, '\\$&');
+  const key = RegExp.escape(name);
   const assigned = new RegExp(`\\b${key}=["'<[({]?([\\w.:/@|-]*\\w)`).exec(error)?.[1] ?? '';
   const isPlace = !assigned.includes('|') && new RegExp(`\\b${key}=["']?[<[({]`).test(error);
   const listed = CHOICES.exec(error.replaceAll('\\"', '"'))?.[1]?.match(/[\w-]+/g) ?? [];
