@@ -98,6 +98,21 @@ export function readdirSync(path: string, options?: object): (string | Directory
   return options ? entries : entries.map(({ name }) => name);
 }
 
+/** For a path that the user did not name, which can be protected or have just been removed. */
+export function ignoreUnreadable<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof Error && 'code' in error) return undefined;
+    throw error;
+  }
+}
+
+/** Lists a directory that the user did not name. One that cannot be read has no entries. */
+export function listFolder(path: string): readonly DirectoryEntry[] {
+  return ignoreUnreadable(() => readdirSync(path, { withFileTypes: true })) ?? [];
+}
+
 /** A read that a cache repeats is reported too. */
 function logFileRead<T>(
   operation: string,

@@ -23,6 +23,8 @@ export { type ReadKind, type ReadLog, readUnconfined, type SeenInputs } from './
 export {
   type DirectoryEntry,
   existsSync,
+  ignoreUnreadable,
+  listFolder,
   lstatSync,
   readdirSync,
   readFileSync,

@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { ignoreUnreadable } from './files.ts';
 
 interface UserCredentials {
   /** Keys and tokens. */
@@ -56,19 +57,10 @@ export function replaceCredentials(text: string, { values }: UserCredentials): s
 export function readSmallFile(path: string): string {
   const stats = statIfAccessible(path);
   if (!stats?.isFile() || stats.size > MAX_FILE_BYTES) return '';
-  return ignoreFileError(() => readFileSync(path, 'utf8')) ?? '';
-}
-
-function statIfAccessible(path: string) {
-  return ignoreFileError(() => statSync(path, { throwIfNoEntry: false }));
+  return ignoreUnreadable(() => readFileSync(path, 'utf8')) ?? '';
 }
 
 /** What this process cannot read, the Docker client that it starts cannot pass on either. */
-function ignoreFileError<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
-    return undefined;
-  }
+function statIfAccessible(path: string) {
+  return ignoreUnreadable(() => statSync(path, { throwIfNoEntry: false }));
 }

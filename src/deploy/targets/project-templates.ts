@@ -1,12 +1,12 @@
 import { dirname, sep } from 'node:path';
 import { decodeText, memoizeWeakly } from '../../base/common/index.ts';
 import {
-  type DirectoryEntry,
   existsSync,
   getWorkingDirectory,
+  ignoreUnreadable,
   isOutside,
   join,
-  readdirSync,
+  listFolder,
   readFileSync,
   resolve,
   statSync,
@@ -42,7 +42,7 @@ export function listProjectTemplates(
   const hasInclude = invent && includesFiles(template);
   if (!isNeeded && !hasInclude) return [];
   const start = resolve(toInputPath(folder));
-  let files = readFolder(start).flatMap((entry) => (entry.isFile() ? join(start, entry.name) : []));
+  let files = listFolder(start).flatMap((entry) => (entry.isFile() ? join(start, entry.name) : []));
   for (const scope of listScopes(start).filter((one) => !isOutside(one))) {
     const found = listFiles(scope, start);
     if (found === undefined) break;
@@ -74,7 +74,7 @@ function listFiles(root: string, start: string): string[] | undefined {
   const folders = [root];
   let count = 0;
   for (const folder of folders) {
-    const entries = readFolder(folder);
+    const entries = listFolder(folder);
     count += entries.length;
     if (count > ENTRIES_MAX) return undefined;
     for (const entry of entries) {
@@ -87,25 +87,12 @@ function listFiles(root: string, start: string): string[] | undefined {
   return files;
 }
 
-function readFolder(folder: string): readonly DirectoryEntry[] {
-  return ignoreUnreadable([], () => readdirSync(folder, { withFileTypes: true }));
-}
-
 function resemblesTemplate(file: string): boolean {
   if (!TEMPLATE_NAME.test(file)) return false;
-  return ignoreUnreadable(false, () => {
+  const isSimilar = ignoreUnreadable(() => {
     if (statSync(file).size > TEMPLATE_BYTES_MAX) return false;
     const text = decodeText(readFileSync(file));
     return /\bResources["']?\s*:/.test(text) && /\w::\w/.test(text);
   });
-}
-
-/** The user did not name these files, so one that cannot be read is not an error. */
-function ignoreUnreadable<T>(fallback: T, read: () => T): T {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof Error && 'code' in error) return fallback;
-    throw error;
-  }
+  return isSimilar === true;
 }

@@ -6,7 +6,7 @@ import {
   type DirectoryEntry,
   existsSync,
   join,
-  readdirSync,
+  listFolder,
   resolve,
 } from '../../base/host/index.ts';
 import { isCdkProject } from '../../deploy/targets/open-app.ts';
@@ -52,7 +52,7 @@ export function findSearchArea({ path }: ProjectLocation): SearchArea {
   let hasDockerfile = false;
   let count = 0;
   for (const { folder, depth } of listFolders(path, queue)) {
-    const entries = readFolder(folder);
+    const entries = listFolder(folder);
     count += entries.length;
     if (count > ENTRIES_MAX && depth > 0) return near;
     queue.push({ folder, depth, entries });
@@ -78,15 +78,5 @@ function* listFolders(
       const folder = join(parent, entry.name);
       if (!path.includes(folder)) yield { folder, depth: depth + 1 };
     }
-  }
-}
-
-/** The user did not name the directory, so one that cannot be read is not an error. */
-function readFolder(folder: string): readonly DirectoryEntry[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch (error) {
-    if (error instanceof Error && 'code' in error) return [];
-    throw error;
   }
 }

@@ -8,7 +8,13 @@ import {
   parseObject,
   toObject,
 } from '../../base/common/index.ts';
-import { existsSync, join, lstatSync, readFileSync } from '../../base/host/index.ts';
+import {
+  existsSync,
+  ignoreUnreadable,
+  join,
+  lstatSync,
+  readFileSync,
+} from '../../base/host/index.ts';
 import { createIgnoreTest, parseIgnoreRules } from './ignore-rules.ts';
 import type { ProjectApp, ProjectFiles } from './model.ts';
 import {
@@ -17,7 +23,6 @@ import {
   rankEnvironment,
   splitWords,
 } from './path-words.ts';
-import { ignoreUnreadable } from './read-file.ts';
 
 export interface Suggestion {
   readonly value: string;

@@ -3,9 +3,8 @@
 
 import { accessSync, constants, lstatSync, readdirSync } from 'node:fs';
 import { basename } from 'node:path';
-import { join, relative, resolve } from '../../base/host/index.ts';
+import { ignoreUnreadable, join, relative, resolve } from '../../base/host/index.ts';
 import { formatPaths, hasChanged } from './base-packages.ts';
-import { ignoreUnreadable } from './read-file.ts';
 import { queryGit } from './run-git.ts';
 import {
   copyToBase,

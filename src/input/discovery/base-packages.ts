@@ -4,9 +4,9 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { getMember, parseObject } from '../../base/common/index.ts';
-import { join, relative, toForwardSlashes } from '../../base/host/index.ts';
+import { ignoreUnreadable, join, relative, toForwardSlashes } from '../../base/host/index.ts';
 import { listProjectFiles } from './files.ts';
-import { ignoreUnreadable, readSmallFile } from './read-file.ts';
+import { readSmallFile } from './read-file.ts';
 import { copyToBase, isInside, toBasePath, type WorkTreeCopy } from './work-tree-copy.ts';
 
 const NOT_BUILD_OUTPUT = /^(\..*|node_modules|venv|cdk\.out|coverage|__pycache__)$/;

@@ -1,8 +1,7 @@
 // Compares two versions of a project by content. "git diff" would run the repository's filters.
 
-import { join, readFileSync } from '../../base/host/index.ts';
+import { ignoreUnreadable, join, readFileSync } from '../../base/host/index.ts';
 import type { ProjectFiles } from './model.ts';
-import { ignoreUnreadable } from './read-file.ts';
 
 /** Lists the selected files that were added, edited or removed. */
 export function listChangedFiles(

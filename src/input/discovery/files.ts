@@ -2,6 +2,7 @@ import { dirname, sep } from 'node:path';
 import { isDotenvFile, reportInput, UserError } from '../../base/common/index.ts';
 import {
   existsSync,
+  ignoreUnreadable,
   join,
   lstatSync,
   readdirSync,
@@ -14,7 +15,7 @@ import {
 import { findRepository, listTrackedPaths, openRepository, type Repository } from './git-index.ts';
 import { createIgnoreTest, type IgnoreRules, parseIgnoreRules } from './ignore-rules.ts';
 import type { ProjectFiles } from './model.ts';
-import { ignoreUnreadable, readSmallFile } from './read-file.ts';
+import { readSmallFile } from './read-file.ts';
 import { markUnread } from './unread.ts';
 
 /** Dependencies and the output of tools, which hold copies of templates. */

@@ -1,10 +1,9 @@
 // Finds the earlier commits that can be deployed in place of a revision, without copying any.
 
-import { join, readFileSync } from '../../base/host/index.ts';
+import { ignoreUnreadable, join, readFileSync } from '../../base/host/index.ts';
 import { listChangedFiles } from './changed-files.ts';
 import type { Revision } from './git-revision.ts';
 import type { ProjectFiles } from './model.ts';
-import { ignoreUnreadable } from './read-file.ts';
 import { queryGit, runGit } from './run-git.ts';
 
 const MAX_COMMITS = 100;

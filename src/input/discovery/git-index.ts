@@ -3,13 +3,14 @@
 import { dirname } from 'node:path';
 import {
   existsSync,
+  ignoreUnreadable,
   join,
   readFileSync,
   readUnconfined,
   resolve,
   statSync,
 } from '../../base/host/index.ts';
-import { ignoreUnreadable, readSmallFile } from './read-file.ts';
+import { readSmallFile } from './read-file.ts';
 
 export interface Repository {
   readonly root: string;

@@ -4,8 +4,7 @@
 import { writeFileSync } from 'node:fs';
 import { EOL } from 'node:os';
 import { UserError } from '../../base/common/index.ts';
-import { join, lstatSync, readFileSync } from '../../base/host/index.ts';
-import { ignoreUnreadable } from './read-file.ts';
+import { ignoreUnreadable, join, lstatSync, readFileSync } from '../../base/host/index.ts';
 import { queryGit, runGit } from './run-git.ts';
 
 /**

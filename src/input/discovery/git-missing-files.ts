@@ -2,8 +2,13 @@
 
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
-import { existsSync, join, lstatSync, readFileSync } from '../../base/host/index.ts';
-import { ignoreUnreadable } from './read-file.ts';
+import {
+  existsSync,
+  ignoreUnreadable,
+  join,
+  lstatSync,
+  readFileSync,
+} from '../../base/host/index.ts';
 import { queryGit } from './run-git.ts';
 
 const SHA1_LENGTH = 40;

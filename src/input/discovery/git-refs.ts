@@ -1,5 +1,6 @@
 import {
   hasReadObserver,
+  ignoreUnreadable,
   join,
   readdirSync,
   readUnconfined,
@@ -7,7 +8,6 @@ import {
   resolve,
 } from '../../base/host/index.ts';
 import { findRepository } from './git-index.ts';
-import { ignoreUnreadable } from './read-file.ts';
 
 const REF_FILES = [
   'HEAD',

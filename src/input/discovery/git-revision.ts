@@ -4,12 +4,11 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
-import { existsSync, join, readdirSync, resolve } from '../../base/host/index.ts';
+import { existsSync, ignoreUnreadable, join, readdirSync, resolve } from '../../base/host/index.ts';
 import { createBaseRepository } from './base-repository.ts';
 import { matchLineEndings } from './git-line-endings.ts';
 import { isDeployInput, sortMissingFiles } from './git-missing-files.ts';
 import { reportRefs } from './git-refs.ts';
-import { ignoreUnreadable } from './read-file.ts';
 import { queryGit, runGit } from './run-git.ts';
 import { createCheckoutTest } from './sparse-checkout.ts';
 

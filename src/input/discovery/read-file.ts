@@ -1,20 +1,16 @@
 import { decodeText, isDotenvFile } from '../../base/common/index.ts';
-import { noteText, readFileSync, readFirstBytes, statSync } from '../../base/host/index.ts';
+import {
+  ignoreUnreadable,
+  noteText,
+  readFileSync,
+  readFirstBytes,
+  statSync,
+} from '../../base/host/index.ts';
 import type { ProjectFiles } from './model.ts';
 
 /** Five times CloudFormation's limit for a template, as in the template parser. */
 export const FILE_BYTES_MAX = 5_000_000;
 const START_BYTES = 16_384;
-
-/** The user did not name these files, so one that cannot be read is not an error. */
-export function ignoreUnreadable<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof Error && 'code' in error) return undefined;
-    throw error;
-  }
-}
 
 /** Returns undefined unless the path is a readable text file of a usual size, and no `.env` file. */
 export function readSmallFile(file: string): string | undefined {

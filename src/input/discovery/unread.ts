@@ -13,10 +13,17 @@ import {
   requireDecoded,
   UserError,
 } from '../../base/common/index.ts';
-import { isOutside, join, OUTSIDE_REASON, resolve, statSync } from '../../base/host/index.ts';
+import {
+  ignoreUnreadable,
+  isOutside,
+  join,
+  OUTSIDE_REASON,
+  resolve,
+  statSync,
+} from '../../base/host/index.ts';
 import { parseData } from '../template/index.ts';
 import type { Project, ProjectChoice, ProjectFiles, UnreadFile } from './model.ts';
-import { FILE_BYTES_MAX, ignoreUnreadable, readFileStart } from './read-file.ts';
+import { FILE_BYTES_MAX, readFileStart } from './read-file.ts';
 import { isTestData } from './test-data.ts';
 
 export type ParsedSettings =

@@ -19,9 +19,8 @@ import {
 } from 'node:fs';
 import { basename, dirname, sep } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { join, relative, resolve } from '../../base/host/index.ts';
+import { ignoreUnreadable, join, relative, resolve } from '../../base/host/index.ts';
 import { relocateLauncher } from './python-launcher.ts';
-import { ignoreUnreadable } from './read-file.ts';
 
 /** Paths are absolute and real. Except for `root`, they name the originals. */
 export interface WorkTreeCopy {

@@ -32,7 +32,7 @@ export function createSample(t: TestContext, page: Page): Sample {
 }
 
 /** An edit synthesizes the app, with the metadata that the CDK CLI requests. */
-function createCdkSample(folder: string): Sample {
+export function createCdkSample(folder: string): Sample {
   for (const name of ['app', 'cdk.json', 'package.json', 'shop.js'])
     cpSync(join(ROOT, 'templates/shop', name), join(folder, name), { recursive: true });
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'), 'junction');

@@ -1,7 +1,7 @@
 // Keeps compiled code from standing in for a source that changed after the build.
 
 import { UserError } from '../../../base/common/index.ts';
-import { existsSync, join, readdirSync, statSync } from '../../../base/host/index.ts';
+import { existsSync, join, listFolder, statSync } from '../../../base/host/index.ts';
 import { listProjectFiles } from '../../../input/discovery/index.ts';
 import type { CdkSettings } from './settings.ts';
 
@@ -53,7 +53,7 @@ function findChangedSource(command: string, directory: string): string | undefin
 function readLastWriteMs(path: string): number {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats?.isDirectory()) return stats?.mtimeMs ?? 0;
-  return readdirSync(path, { withFileTypes: true })
+  return listFolder(path)
     .filter((entry) => entry.isFile() || entry.isDirectory())
     .reduce((last, { name }) => Math.max(last, readLastWriteMs(join(path, name))), 0);
 }

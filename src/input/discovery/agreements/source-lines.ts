@@ -1,9 +1,13 @@
 // Reads an application's source as lines of text, in any language.
 
 import { isDotenvFile, memoizeWeakly } from '../../../base/common/index.ts';
-import { readFirstBytes, statSync, throwIfAborted } from '../../../base/host/index.ts';
+import {
+  ignoreUnreadable,
+  readFirstBytes,
+  statSync,
+  throwIfAborted,
+} from '../../../base/host/index.ts';
 import type { ProjectFiles } from '../model.ts';
-import { ignoreUnreadable } from '../read-file.ts';
 import { queryGit, runGit } from '../run-git.ts';
 import type { SourceEdits, SourceLine, SourceVersions } from './model.ts';
 

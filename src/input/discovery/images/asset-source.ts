@@ -1,5 +1,5 @@
 import { normalize, sep } from 'node:path';
-import { existsSync, isOutside, join, readdirSync, resolve } from '../../../base/host/index.ts';
+import { existsSync, isOutside, join, listFolder, resolve } from '../../../base/host/index.ts';
 import { listProjectFiles } from '../files.ts';
 import { findRepository } from '../git-index.ts';
 import { readSmallFile } from '../read-file.ts';
@@ -38,7 +38,7 @@ export function findAssetSource(
       .paths.map((path) => join(root, path))
       .filter((file) => file.endsWith(suffix) && readSmallFile(file) === text)
       .map((file) => file.slice(0, -suffix.length))
-      .map((source) => ({ source, equal: countEqual(source), size: readdirSync(source).length }))
+      .map((source) => ({ source, equal: countEqual(source), size: listFolder(source).length }))
       .toSorted((a, b) => b.equal - a.equal || a.size - b.size);
     if (best !== undefined) return best.source;
   }
@@ -49,7 +49,7 @@ function listPaths(directory: string): readonly string[] {
   const paths: string[] = [];
   const folders = [''];
   for (const folder of folders) {
-    for (const entry of readdirSync(join(directory, folder), { withFileTypes: true })) {
+    for (const entry of listFolder(join(directory, folder))) {
       paths.push(join(folder, entry.name));
       if (entry.isDirectory()) folders.push(join(folder, entry.name));
     }

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { isDotenvFile, jsonEquals, memoize, memoizeWeakly } from '../../../base/common/index.ts';
 import {
   existsSync,
+  ignoreUnreadable,
   isOutside,
   readFileSync,
   relative,
@@ -23,7 +24,7 @@ import { listUntouched } from '../agreements/source-lines.ts';
 import { listChangedFiles } from '../changed-files.ts';
 import { listProjectFiles } from '../files.ts';
 import type { ProjectFiles } from '../model.ts';
-import { ignoreUnreadable, readSmallFile } from '../read-file.ts';
+import { readSmallFile } from '../read-file.ts';
 import { findAssetSource } from './asset-source.ts';
 import { findImagePath, isCopied, listCopies } from './context-sources.ts';
 

@@ -118,7 +118,13 @@ async function copyIncluded(
     if (!stats.isDirectory()) return;
     await mkdir(to);
     await chmod(to, stats.mode | 0o700);
-    for (const name of await readdir(from)) await copy(path === '' ? name : `${path}/${name}`);
+    for (const name of await readdir(from))
+      await copy(path === '' ? name : `${path}/${name}`).catch(ignoreRemoved);
   };
   await copy('');
+}
+
+/** An editor saves a file through a temporary one, which can be gone once its directory is listed. */
+function ignoreRemoved(error: NodeJS.ErrnoException): void {
+  if (error.code !== 'ENOENT') throw error;
 }
