@@ -1,7 +1,11 @@
 // Says how to apply the verified fixes of a result, and reads the option that does so.
 
 import { formatCommandLine, quoteShellWord, UserError } from '../base/common/index.ts';
-import type { FindingResult, ResultDocument } from '../output/result/index.ts';
+import {
+  type FindingResult,
+  lacksParameterValues,
+  type ResultDocument,
+} from '../output/result/index.ts';
 import { localizeCommands } from './invocation.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -44,11 +48,7 @@ function listPlaceholderOffers(
   argv: readonly string[],
   terminal: Terminal,
 ): string[] {
-  const isMissing = stacks.some(
-    ({ failure }) =>
-      /^Parameters: \[.*\] must have values$/.test(failure?.reason ?? '') &&
-      failure?.logicalId === '<stack>',
-  );
+  const isMissing = stacks.some(lacksParameterValues);
   return isMissing && argv[0] === 'deploy' && !argv.includes('--invent')
     ? ['', `To use placeholders: ${repeatCommand(argv, ['--invent'], terminal)}`]
     : [];

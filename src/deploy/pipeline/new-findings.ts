@@ -3,7 +3,11 @@
 import { basename } from 'node:path';
 import { identifySubject } from '../../base/findings/index.ts';
 import { existsSync, readFileSync } from '../../base/host/index.ts';
-import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
+import {
+  type FindingResult,
+  lacksParameterValues,
+  type ResultDocument,
+} from '../../output/result/index.ts';
 import {
   type FoundFault,
   isPartOfFault,
@@ -24,6 +28,9 @@ const MATCHERS: readonly ((old: FoundFault, next: FoundFault) => boolean)[] = [
 ];
 
 const RANKS = { note: 0, warning: 1, error: 2 } as const;
+
+/** The start of AWS's message for an assertion under `Rules`. */
+const FAILED_RULE = 'Parameter validation failed';
 
 const NOTE_HINT =
   'This would stop a new stack. The base is taken as deployed, so it does not stop the update. If the base is not deployed, check without a base.';
@@ -102,6 +109,30 @@ export function markResult(
   );
   const diagnosis = markFindings(result, before, directories);
   return { ...result, diagnosis, ...(suppressed && { suppressed }) };
+}
+
+/**
+ * Both versions get the parameter values of the command, so they are refused alike if a value is
+ * missing or invalid. That is no fault of the base. As an old one, it would pass every change.
+ */
+export function markRefusedValues(
+  result: ResultDocument,
+  overrides: { readonly [name: string]: string },
+): ResultDocument {
+  const names = Object.keys(overrides).map((key) => key.slice(key.lastIndexOf(':') + 1));
+  const isRefusedValue = (finding: FindingResult): boolean => {
+    const { severity, stackName, logicalId, where, restsOn = [] } = finding;
+    const stack = result.stacks.find((one) => one.stackName === stackName);
+    if (severity !== 'error' || logicalId !== null || !stack?.failure) return false;
+    const isGiven = restsOn.some(({ kind, name }) => kind === 'given' && names.includes(name));
+    return where?.path === 'Parameters'
+      ? isGiven || lacksParameterValues(stack)
+      : isGiven && stack.failure.reason.startsWith(FAILED_RULE);
+  };
+  const diagnosis = result.diagnosis.map((one) =>
+    isRefusedValue(one) ? markAge(one, false) : one,
+  );
+  return { ...result, diagnosis };
 }
 
 /** A fault of the base stands for one fault only, so that a second one of its kind is new. */

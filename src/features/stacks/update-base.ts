@@ -6,7 +6,12 @@ import {
   createBaseWarning,
   type InvalidBase,
 } from '../../deploy/pipeline/base-failure.ts';
-import { type BaseRun, listBaseNotes, markResult } from '../../deploy/pipeline/new-findings.ts';
+import {
+  type BaseRun,
+  listBaseNotes,
+  markRefusedValues,
+  markResult,
+} from '../../deploy/pipeline/new-findings.ts';
 import { type Outcome, omitProgress, type ResolvedDeploy } from '../../deploy/requests/index.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
@@ -183,7 +188,7 @@ async function compare(
     result,
     result.stacks.filter(({ stackName }) => created.includes(stackName)),
   );
-  const marked = mark(result);
+  const marked = markRefusedValues(mark(result), comparison.request.parameterOverrides);
   const compared: ResultDocument = {
     ...marked,
     assumptions: [...result.assumptions, ...assumptions],

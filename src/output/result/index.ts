@@ -102,6 +102,7 @@ export {
   judgeEnvironment,
   judgeResult,
   judgeTrial,
+  lacksParameterValues,
   mapCauses,
   markFailedStart,
   markLocalFailure,

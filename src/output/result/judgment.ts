@@ -16,6 +16,15 @@ interface Judgment {
 
 type Facts = Pick<ResultDocument, 'stacks' | 'diagnosis' | 'suppressed'>;
 
+/** Whether AWS refuses a root stack because the request has no value for a parameter. */
+export function lacksParameterValues({ parent, failure }: StackResult): boolean {
+  return (
+    !parent &&
+    failure?.logicalId === '<stack>' &&
+    /^Parameters: \[.*\] must have values$/.test(failure.reason)
+  );
+}
+
 /**
  * A success stands unless a finding leaves it open. So does a failure, which also stands if any
  * error proves it.
