@@ -83,6 +83,7 @@ export const SUITES = {
         'explain-history',
         'select-environments',
         'earlier-base',
+        'refused-values',
         'stated-project',
       ),
       ...under(
@@ -102,6 +103,7 @@ export const SUITES = {
         'same-project',
         'weak-references',
       ),
+      'test/e2e/vanished-entries',
       'test/simulation/recovery',
       'test/simulation/ahead-of-aws',
       'test/simulation/earned-state',

@@ -9,7 +9,6 @@ const WITHOUT_EFFECT: { readonly [option: string]: 'none' | 'one' | 'arns' } = {
   '--notification-arns': 'arns',
   '--fail-on-empty-changeset': 'none',
   '--no-fail-on-empty-changeset': 'none',
-  '--no-disable-rollback': 'none',
   '--no-cli-pager': 'none',
 };
 

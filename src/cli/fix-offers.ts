@@ -1,11 +1,8 @@
 // Says how to apply the verified fixes of a result, and reads the option that does so.
 
 import { formatCommandLine, quoteShellWord, UserError } from '../base/common/index.ts';
-import {
-  type FindingResult,
-  lacksParameterValues,
-  type ResultDocument,
-} from '../output/result/index.ts';
+import { lacksParameterValues } from '../output/render/index.ts';
+import type { FindingResult, ResultDocument } from '../output/result/index.ts';
 import { localizeCommands } from './invocation.ts';
 import type { Terminal } from './terminal.ts';
 

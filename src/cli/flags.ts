@@ -78,7 +78,7 @@ export interface DeployFlags
   readonly saveScenario?: string;
   readonly roleArn?: string;
   readonly onFailure?: 'ROLLBACK' | 'DO_NOTHING' | 'DELETE';
-  readonly disableRollback?: true;
+  readonly disableRollback?: boolean;
   readonly timeoutInMinutes?: number;
   readonly runtime: 'auto' | 'simulation' | 'docker' | 'kubernetes';
   readonly timing?: 'local' | 'aws';

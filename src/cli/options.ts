@@ -161,6 +161,7 @@ export function addDeployOptions(command: Command): Command {
     .optionsGroup('Stack options:')
     .addOption(choice('--on-failure <what>', 'Action on failure, ROLLBACK by default', onFailure))
     .option('--disable-rollback', 'Keep provisioned resources if the operation fails')
+    .addOption(new Option('--no-disable-rollback').hideHelp())
     .option('--assume-existing', 'The stack exists on AWS: faults of a first creation are warnings')
     .option('--no-assume-existing', 'Withdraw that statement')
     .option(

@@ -94,6 +94,15 @@ test('a pasted line of the AWS CLI deploys locally, and other commands find its 
   assert.match(overcast(['delete', '--stack-name', 'shop'], cwd).stdout, /DELETE_COMPLETE/);
 });
 
+test('of --disable-rollback and its negation, the later one applies, as in the AWS CLI', (t) => {
+  const options = ['--disable-rollback', '--no-disable-rollback'];
+  const statuses = [options, options.toReversed(), []].map((given) => {
+    const args = [...DEPLOY, '--invent', '--output', 'json', ...given];
+    return JSON.parse(overcast(args, create(t, { 'web.yml': BROKEN })).stdout).stacks[0].status;
+  });
+  assert.deepEqual(statuses, ['ROLLBACK_COMPLETE', 'CREATE_FAILED', 'ROLLBACK_COMPLETE']);
+});
+
 test('only a pasted line can have global options and undeclared overrides', (t) => {
   const cwd = create(t, { 'topic.yml': TOPIC });
   const run = (line: string) => overcast(line.split(' '), cwd);

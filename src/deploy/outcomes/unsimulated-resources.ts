@@ -29,7 +29,7 @@ export function findUnsimulatedResources(
   return Object.values(stack.model.resources).flatMap((resource): UnsimulatedResource[] => {
     const facts = getRegistry().facts(resource.type);
     if (isStoredService(world, stack, resource)) {
-      const what = `an earlier release created this ${resource.type === ECS_DAEMON ? 'daemon' : 'Express service'} without tasks; delete the stack and deploy it again to run them`;
+      const what = `an earlier release created this ${resource.type === ECS_DAEMON ? 'daemon' : 'Express service'} without tasks; deploy --ephemeral runs them`;
       return [{ ...resource, what, isTrusted: false }];
     }
     if (facts?.unlisted && isExtensionType(resource.type)) return [toExtension(resource, facts)];

@@ -1,5 +1,6 @@
 /** Pure functions that render events, results, listings, errors and the live tree as text. */
 
+export { lacksParameterValues } from '../result/index.ts';
 export { omitLocalAddresses } from './address-text.ts';
 export { toBriefResult } from './brief/build.ts';
 export type { BriefFinding, BriefFix, BriefOptions, BriefResult } from './brief/document.ts';
