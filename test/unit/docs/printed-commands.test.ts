@@ -159,6 +159,7 @@ const NOT_PRINTED_BY_CHECK: { readonly [file: string]: readonly string[] } = {
   'features/stacks/docker/changed-stacks.ts': ['--stack-name'],
   'deploy/pipeline/earlier-scenario.ts': ['--state-dir'],
   'deploy/pipeline/retained-names.ts': ['--ephemeral'],
+  'deploy/outcomes/unsimulated-resources.ts': ['--ephemeral'],
   'deploy/planning/plan-deploy.ts': ['--disable-rollback'],
   'features/stacks/deploy-runtime.ts': [
     '--stack-name',
