@@ -12,8 +12,10 @@ import { narrowToFaults } from '../../src/features/check/select/partial-check.ts
 import { runDeploy } from '../../src/features/stacks/deploy.ts';
 import { compile } from '../../src/input/language/index.ts';
 import { parseTemplate } from '../../src/input/template/index.ts';
+import { createRepository, git } from '../integration/check/sample-repository.ts';
 import { createTempDir, listLastOperations, overcast } from '../support/command.ts';
 import { listSeeds } from '../support/seeds.ts';
+import { createServiceResources } from '../support/stack-folder.ts';
 import { INPUTS, LOOKUPS } from '../unit/input/language/compiled.ts';
 
 const TEMPLATE = `
@@ -59,6 +61,41 @@ test('the trials of a blocked change share the replay of a faulty base', (t) => 
   // A replay for each trial would take over 400.
   assert.ok(operations.length <= 180, `${operations.length} operations`);
   assert.equal(stdout.match(/^error\[/gm)?.length, 1, stdout);
+});
+
+test('beside a nested template that stays invalid, a new error is traced from the ancestor alone', (t) => {
+  const toText = (Resources) => JSON.stringify({ Resources });
+  const nest = (TemplateURL) => ({
+    Type: 'AWS::CloudFormation::Stack',
+    Properties: { TemplateURL },
+  });
+  const toTopic = (DisplayName) => ({
+    Topic: { Type: 'AWS::SNS::Topic', Properties: { DisplayName } },
+  });
+  const Files = { Type: 'AWS::S3::Bucket' };
+  const toWeb = (others, task = {}) => toText({ ...createServiceResources({ task }), ...others });
+  const root = createRepository(
+    t,
+    {
+      'main.json': toText({ Web: nest('web.json'), Mail: nest('mail.json') }),
+      'web.json': toWeb({ Files }),
+      'mail.json': toText(toTopic('mail')),
+    },
+    { 'mail.json': toText(toTopic({ Ref: 'Gone' })) },
+  );
+  git(root, 'commit', '--all', '--message', 'Break the nested template');
+  const check = (web) => {
+    writeFileSync(join(root, 'web.json'), web);
+    return overcast(['check', '--base', 'HEAD', '--only-new'], root);
+  };
+  const refused = check(toWeb({ Files }, { Memory: '3000' }));
+  assert.equal(refused.code, 1, refused.stdout);
+  assert.match(refused.stdout, /^error\[ECS-TASK-SIZE\].*compared with its ancestor/s);
+  // A further comparison with the accepted parts of the base would take 35.
+  assert.ok(listLastOperations().length <= 30, `${listLastOperations().length} operations`);
+  for (const task of [{}, { Memory: '3000' }])
+    assert.match(check(toWeb({}, task)).stdout, /^warning\[DATA-LOSS\]/m);
+  assert.equal(check(toWeb({ Files, Jobs: { Type: 'AWS::SQS::Queue' } })).code, 0);
 });
 
 test('a search for placeholders is repeated only for another template', async (t) => {

@@ -195,6 +195,7 @@ export function parsePointer(value: JsonValue, pointer: string): Path {
 
 /** Returns undefined for invalid input, because a syntax error would quote the text. */
 export function parseObject(text: string): JsonObject | undefined {
+  if (!text.includes('{')) return undefined; // An exception is slow.
   try {
     const content = JSON.parse(text) as JsonValue;
     return isObject(content) ? content : undefined;

@@ -12,12 +12,11 @@ import {
 } from '../../runtime/world/index.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import { lintPlannedStack } from '../planning/check-request.ts';
-import { createPendingOutputs } from '../planning/pending-outputs.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
 import {
   type DeployContext,
   listDeployedNested,
-  listPlannedTree,
+  listRequestedTree,
 } from '../planning/plan-stacks.ts';
 import { getRegistry } from '../workspace/transaction.ts';
 import { getImageKnowledge } from './image-knowledge.ts';
@@ -128,7 +127,7 @@ function listCurrentNested(
 ): ReturnType<typeof listDeployedNested> {
   const deployed = listDeployedNested(context, plan);
   if (deployed.length === 0 || plan.existing === undefined) return deployed;
-  const planned = listPlannedTree(context, plan, createPendingOutputs());
+  const planned = listRequestedTree(context, plan);
   return deployed.map((one) => {
     const requested = planned.find(({ target }) => target.stackName === one.target.stackName);
     return requested

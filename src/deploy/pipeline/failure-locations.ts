@@ -13,13 +13,12 @@ import { createLinkedLinter } from '../checks/account-view.ts';
 import { deduplicateFindings } from '../outcomes/deduplicate.ts';
 import type { StackOutcome } from '../outcomes/stack-outcome.ts';
 import { lintPlannedStack } from '../planning/check-request.ts';
-import { createPendingOutputs } from '../planning/pending-outputs.ts';
 import type { StackPlan } from '../planning/plan-deploy.ts';
 import {
   type DeployContext,
   expandNestedRejections,
   listDeployedNested,
-  listPlannedTree,
+  listRequestedTree,
 } from '../planning/plan-stacks.ts';
 import { addCausingChanges } from './causing-changes.ts';
 
@@ -37,7 +36,7 @@ export function locateFindings(outcome: StackOutcome, context: DeployContext): r
   if (!inNested.some((finding) => isUpdate || isErrorFinding(finding))) return own;
   const deployed = listDeployedNested(context, plan);
   // After a rollback or without changes, a deployed stack still has its earlier template.
-  const planned = isUpdate ? listPlannedTree(context, plan, createPendingOutputs()) : [];
+  const planned = isUpdate ? listRequestedTree(context, plan) : [];
   return deployed.reduce((located, one) => {
     const requested = planned.find(({ target }) => target.stackName === one.target.stackName);
     const isStale = requested && requested.target.template.file !== one.target.template.file;

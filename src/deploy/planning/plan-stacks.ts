@@ -71,7 +71,11 @@ export interface DeployContext {
   /** Called before `--rm` deletes the stacks. */
   beforeRemoval?(): void;
   /** Set by `markSettled`. It does not apply to a fork of the transaction. */
-  readonly settled?: { readonly tx: Transaction; listNested(plan: StackPlan): NestedStacks };
+  readonly settled?: {
+    readonly tx: Transaction;
+    listNested(plan: StackPlan): NestedStacks;
+    listRequested(plan: StackPlan): StackTree;
+  };
 }
 
 /** Passes the result of a search for placeholders to a later creation of the same stacks. */
@@ -80,6 +84,7 @@ export interface PlaceholderMemory {
 }
 
 type NestedStacks = ReturnType<typeof compileDeployedNested>;
+type StackTree = ReturnType<typeof compileStackTree>;
 
 export function getSession(
   { tx, defaultRuntime }: DeployContext,
@@ -161,6 +166,12 @@ export function listPlannedTree(
   return compileStackTree(world, registry, planned, options, pending);
 }
 
+/** Like `listPlannedTree`, once the other stacks of the command have run. */
+export function listRequestedTree(context: DeployContext, plan: StackPlan): StackTree {
+  if (context.settled?.tx === context.tx) return context.settled.listRequested(plan);
+  return listPlannedTree(context, plan, createPendingOutputs());
+}
+
 export function listDeployedNested(context: DeployContext, plan: StackPlan): NestedStacks {
   if (context.settled?.tx === context.tx) return context.settled.listNested(plan);
   const [world, registry, , options] = toPlanArguments(context, plan.target);
@@ -171,7 +182,8 @@ export function listDeployedNested(context: DeployContext, plan: StackPlan): Nes
 /** Declares that the operations have ended, so that each nested stack is compiled only once. */
 export function markSettled<Context extends DeployContext>(context: Context): Context {
   const listNested = memoize((plan: StackPlan) => listDeployedNested(context, plan));
-  return { ...context, settled: { tx: context.tx, listNested } };
+  const listRequested = memoize((plan: StackPlan) => listRequestedTree(context, plan));
+  return { ...context, settled: { tx: context.tx, listNested, listRequested } };
 }
 
 export function expandNestedRejections(

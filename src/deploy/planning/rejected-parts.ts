@@ -9,6 +9,7 @@ import {
   toObject,
 } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
+import { reuseWork } from '../../base/host/index.ts';
 import {
   isCustomType,
   PARAMETER_KEYS,
@@ -64,7 +65,13 @@ export function omitRejectedParts(
     named.push(section === 'Resources' ? { ...error, logicalId: id } : error);
   }
   if (Object.keys(toObject(body['Outputs'])).length === 0) delete body['Outputs'];
-  return { template: { ...template, body }, errors: named };
+  // Later work is reused only for the same template object.
+  const rest = reuseWork(
+    `accepted parts ${JSON.stringify(body)}`,
+    () => ({ ...template, body }),
+    template,
+  );
+  return { template: rest, errors: named };
 }
 
 /** Removes an error if that loses nothing that the template deploys, and returns whether it did. */

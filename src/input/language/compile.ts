@@ -1,4 +1,4 @@
-import { UserError } from '../../base/common/index.ts';
+import { memoizeWeakly, UserError } from '../../base/common/index.ts';
 import type { Template } from '../template/index.ts';
 import { getRequiredCapabilities } from './capabilities.ts';
 import { runValidation, type TemplateErrors, tryOrCollect } from './collect-errors.ts';
@@ -171,10 +171,21 @@ function readTemplate(
   extended: boolean,
   errors: TemplateErrors,
 ) {
-  const sections = readSections(template, extended, errors);
+  const sound = extended ? undefined : readSoundStructure(template);
+  const sections = sound?.sections ?? readSections(template, extended, errors);
   errors.push(...validateResourceTypes(template, sections, lookups));
-  return { sections, uses: inspectTemplate(template, sections, errors) };
+  return sound ?? { sections, uses: inspectTemplate(template, sections, errors) };
 }
+
+/** The structure depends on no input. Errors are not shared, because a compilation adds to them. */
+const readSoundStructure = memoizeWeakly((template: Template) => {
+  const errors: TemplateErrors = [];
+  const structure = tryOrCollect(errors, () => {
+    const sections = readSections(template, false, errors);
+    return { sections, uses: inspectTemplate(template, sections, errors) };
+  });
+  return errors.length === 0 ? structure : undefined;
+});
 
 function adjustPlaceholders(scope: Scope, sources: ParameterSources): Scope {
   const withParameters = (parameters: Scope['parameters']) => createScope({ ...scope, parameters });

@@ -4,6 +4,7 @@ import {
   type JsonObject,
   type JsonValue,
   MASK,
+  memoize,
   type Path,
   type SourceSpan,
   UserError,
@@ -75,9 +76,13 @@ function readDocument(
   format: Template['format'],
   file: string,
 ): ReturnType<typeof readYaml> {
-  const result = reuseWork(`document ${content}`, () =>
-    format === 'json' ? readJson(content, file) : readYaml(content, file, 'template'),
-  );
+  const result = reuseWork(`document ${content}`, () => {
+    const read = format === 'json' ? readJson(content, file) : readYaml(content, file, 'template');
+    if ('problem' in read) return read;
+    // Each search scans the text, and every environment and trial asks for the same paths.
+    const locate = memoize((key: string) => read.locate(JSON.parse(key) as Path));
+    return { ...read, locate: (path: Path) => locate(JSON.stringify(path)) };
+  });
   const move = (span: SourceSpan): SourceSpan => (span.file === file ? span : { ...span, file });
   if ('problem' in result) return { ...result, span: move(result.span) };
   const warnings = result.warnings.map((one) => ({ ...one, span: move(one.span) }));

@@ -1,5 +1,6 @@
 // A stack that is invalid in the base, or whose update to it failed, is deployed as in an earlier commit.
 
+import { basename } from 'node:path';
 import { identifyInStack } from '../../../../base/findings/index.ts';
 import { editsData } from '../../../../deploy/checks/update-cost/stack-edits.ts';
 import {
@@ -161,17 +162,45 @@ async function createRepairedStacks(
 async function updateValidBase(change: GroupChange): Promise<Attempt> {
   const first = await change.update({ base: change.base, warnings: [] });
   if (first.outcome.interrupted || first.invalid.length === 0) return first;
-  if (staysInvalid(first)) {
-    // A team can have accepted the error, so it must not hide what the update does.
-    const continued = await updatePastErrors(first, change);
-    if (continued.outcome.interrupted) return continued;
-    const found = continued.invalid.length === 0 ? listOwnFindings(continued, first) : [];
-    // A rejected nested stack is left out of the base, so its failure would look new.
-    const isPartial = found.some(({ code }) => code === 'NOT-SIMULATED');
-    if (found.some((one) => isNewFault(one) && (!isPartial || isUpdateCost(one)))) return continued;
-    if (!listOwnFindings(first, first).some(isNewFault)) return first;
-  }
-  return (await updateValidAncestor(first, change)) ?? first;
+  if (!staysInvalid(first)) return (await updateValidAncestor(first, change)) ?? first;
+  if (!listOwnFindings(first, first).some(isNewFault))
+    return (await findFaultPastErrors(first, change)) ?? first;
+  if (!first.invalid.every((one) => isRejectedInOtherFile(one, change)))
+    return (
+      (await findFaultPastErrors(first, change)) ??
+      (await updateValidAncestor(first, change)) ??
+      first
+    );
+  // Nobody can accept the error of a nested template, so the ancestor is the likelier base.
+  const earlier = await updateValidAncestor(first, change);
+  if (earlier?.outcome.interrupted || earlier?.outcome.result.diagnosis.some(isNewError))
+    return earlier;
+  return (await findFaultPastErrors(first, change)) ?? earlier ?? first;
+}
+
+function isRejectedInOtherFile({ result }: InvalidBase, { base }: GroupChange): boolean {
+  const roots = base.stacks.map(({ template }) => basename(template.file));
+  return result.diagnosis.some(
+    ({ severity, where }) => severity === 'error' && where && !roots.includes(basename(where.file)),
+  );
+}
+
+/**
+ * A team can have accepted an error of the base, so it must not hide what the update does.
+ *
+ * @returns undefined if it hides no fault
+ */
+async function findFaultPastErrors(
+  first: Attempt,
+  change: GroupChange,
+): Promise<Attempt | undefined> {
+  const continued = await updatePastErrors(first, change);
+  if (continued.outcome.interrupted) return continued;
+  const found = continued.invalid.length === 0 ? listOwnFindings(continued, first) : [];
+  // A rejected nested stack is left out of the base, so its failure would look new.
+  const isPartial = found.some(({ code }) => code === 'NOT-SIMULATED');
+  const hasFault = found.some((one) => isNewFault(one) && (!isPartial || isUpdateCost(one)));
+  return hasFault ? continued : undefined;
 }
 
 /** Takes the invalid stacks as deployed without their rejected parts. */
