@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import * as fc from 'fast-check';
 import { createTempDir, listLastOperations, overcastJson } from '../../support/command.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 import { writeFiles } from './sample-project.ts';
@@ -92,6 +93,30 @@ const toEnvironments = (version: Version) => ({
 });
 
 describe('check --only-new with an invalid base', () => {
+  test('finds lost data in each environment that a malformed template hides', async (t) => {
+    const stages = ['dev', 'staging', 'prod'];
+    const toText = (key: string, stage: string) => {
+      const Parameters = { Stage: { Type: 'String', AllowedValues: stages, Default: 'dev' } };
+      const Conditions = { IsChanged: { 'Fn::Equals': [{ Ref: 'Stage' }, stage] } };
+      const Resources = withTable({ 'Fn::If': ['IsChanged', key, 'id'] });
+      return JSON.stringify({ Parameters, Conditions, Resources });
+    };
+    const property = fc.property(
+      fc.constantFrom(...stages),
+      fc.constantFrom('id', 'sku'),
+      (stage, key) => {
+        const valid = toText('id', stage);
+        const { code, introduced } = checkChange(t, [valid, `${valid}}`], toText(key, stage));
+        assert.deepEqual([code, introduced], key === 'id' ? [0, []] : [6, ['DATA-LOSS Orders']]);
+      },
+    );
+    const examples = [
+      ['prod', 'sku'],
+      ['prod', 'id'],
+    ];
+    await fc.assert(property, { seed: 1, numRuns: 6, examples, endOnFailure: true });
+  });
+
   test('passes a repair of a stack that could not be created today', (t) => {
     const malformed = `${toFiles(RETIRED)['web.json']}}`;
     for (const invalid of [[BROKEN], [BROKEN, malformed], Array(6).fill(BROKEN)]) {

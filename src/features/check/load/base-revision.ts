@@ -91,7 +91,7 @@ export function readBaseRevision(
     return { ...version, ...only, listsStacks: config !== undefined && listsStacks(config) };
   };
   const base = load(request.environment);
-  const { environments } = base;
+  const environments = [...base.environments, ...listHiddenEnvironments(project, base)];
   let installation: Promise<BaseInstallation> | undefined;
   const pair = (own: LoadedProject, whole: typeof base, isNew: boolean): BaseRevision => {
     const kept = templates ? { ...whole, project: keepPredecessors(whole, own) } : whole;
@@ -179,6 +179,18 @@ export function readBaseRevision(
     sources: { base: base.files, head: head.files, revision },
   };
   return pairFirst(head);
+}
+
+/** A template that cannot be read does not show that the base lacks the environments that it names now. */
+function listHiddenEnvironments(
+  { deployments, stacks }: Project,
+  { environments, files }: BaseProject,
+): readonly string[] {
+  const isHidden = (file: string): boolean =>
+    files.unread.has(file) && stacks.some(({ template }) => template === file);
+  return deployments.flatMap(({ environment, statedIn }) =>
+    !environments.includes(environment) && isHidden(statedIn.file) ? environment : [],
+  );
 }
 
 /** Whether the only environment of the base is another one of the work tree, which keeps its values. */
