@@ -99,10 +99,20 @@ describe('a rehearsal', () => {
     test(`creates and tests the change if the base ${name}`, async (t) => {
       const { rehearse } = await commitProject(t, start, hasTemplate);
       const { code, result, seen, stderr } = await rehearse();
-      assert.deepEqual([code, seen, result.base?.createdInstead], [0, 'test:2 ', true], stderr);
+      assert.deepEqual(
+        [code, seen, result.base?.createdInstead],
+        [0, 'before:2 test:2 ', true],
+        stderr,
+      );
       const entry = result.checklist?.find(({ kind }) => kind === 'stack');
       assert.equal(entry?.status, 'unchecked');
     });
+
+  test('lets the test decide if the command fails on a change that was created', async (t) => {
+    const { rehearse } = await commitProject(t, 'exit 1');
+    const { code, seen, stderr } = await rehearse('exit\t9');
+    assert.deepEqual([code, seen], [0, 'test:2 '], stderr);
+  });
 });
 
 const CALL = `wget -q -O /dev/null --post-data "{\\"SecretId\\": \\"key\\"}" \

@@ -144,6 +144,8 @@ export interface DeployRequest extends RolloutOptions, DiffRequest, AwsAccess, K
    * Requires `base`, and makes Docker the default runtime.
    */
   readonly beforeUpdate?: string | ((context: SmokeTestContext) => unknown);
+  /** @internal Takes the place of `beforeUpdate` if the change is created, because `test` can need its data. */
+  readonly beforeTest?: DeployRequest['beforeUpdate'];
   /** How long `test` and `beforeUpdate` may each take. @default 600000 */
   readonly testTimeoutMs?: number;
   /** @internal Receives the result of `test`. */

@@ -28,7 +28,8 @@ export async function rehearseUpdate(
   request: BaseRequest,
   { update, create }: Deployments,
 ): Promise<Outcome> {
-  const { base, baseParameters, baseTemplateBody, baseCheckout, beforeUpdate, ...alone } = request;
+  const { base, baseParameters, baseTemplateBody, baseCheckout, beforeUpdate, ...shared } = request;
+  const alone = { ...shared, ...(beforeUpdate !== undefined && { beforeTest: beforeUpdate }) };
   const target = baseCheckout?.revision ?? base;
   if (baseCheckout?.lack !== undefined)
     return markCreated(await create(alone), target, [baseCheckout.lack]);

@@ -59,7 +59,7 @@ export function observeDeployment(
     await waiter?.flush();
     writeOutputsFile(request, list());
     if (request.test && waiter)
-      request.onTested?.(await runSmokeTest(context, list(), waiter, cancel.signal));
+      request.onTested?.(await runCommands(context, list(), waiter, cancel.signal));
   };
   return {
     onServing(target, deployed) {
@@ -84,11 +84,37 @@ export function observeDeployment(
   };
 }
 
+/** The command that precedes a test is written for the base, so only the test decides. */
+async function runCommands(
+  context: DeployContext,
+  stacks: readonly DeployedStack[],
+  waiter: StackWaiter,
+  signal: AbortSignal,
+): Promise<TestResult> {
+  const { request } = context;
+  const { beforeTest: test } = request;
+  const first =
+    test &&
+    (await runSmokeTest(
+      { ...context, request: { ...request, test } },
+      stacks,
+      waiter,
+      signal,
+      true,
+    ));
+  if (first && ['interrupted', 'skipped'].includes(first.status)) return first;
+  const ended = await runSmokeTest(context, stacks, waiter, signal, isBase(request));
+  if (!first || first.status === 'passed' || ended.status === 'passed') return ended;
+  const hint = `Without a base, the command of --before-update ran on the new version, and ${first.reason}. The test may lack its data.`;
+  return { ...ended, hints: [...(ended.hints ?? []), hint] };
+}
+
 async function runSmokeTest(
   { tx, request, known }: DeployContext,
   stacks: readonly DeployedStack[],
   waiter: StackWaiter,
   signal: AbortSignal,
+  isPreparation: boolean,
 ): Promise<TestResult> {
   const { world, flush } = waiter;
   const outdated = stacks
@@ -104,7 +130,7 @@ async function runSmokeTest(
   const lack = `The test does not get these outputs, which are hidden or could lead to the live site: ${withheld.join(', ')}`;
   if (withheld.length > 0) request.note?.(lack, 'detail');
   await awaitListeners(waiter, Object.values(inputs.env), signal);
-  const noun = isBase(request) ? 'command of --before-update' : 'test';
+  const noun = isPreparation ? 'command of --before-update' : 'test';
   request.note?.(`Running the ${noun}`, 'wait');
   const reading = new AbortController();
   try {
@@ -112,7 +138,7 @@ async function runSmokeTest(
     const startedAtMs = Date.now();
     const endWatch = watchExits(waiter, stacks, startedAtMs);
     const end = await executeTest(request, inputs, signal, {
-      onLine: (text) => request.note?.(`${isBase(request) ? 'command' : 'test'} | ${mask([text])}`),
+      onLine: (text) => request.note?.(`${isPreparation ? 'command' : 'test'} | ${mask([text])}`),
       maskKnown: (text) => maskContainerOutput([text], world).join(''),
     });
     const seconds = (Date.now() - startedAtMs) / SECOND_MS;
