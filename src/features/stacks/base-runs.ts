@@ -69,6 +69,8 @@ export interface Versions {
   readonly unreadable?: readonly InvalidBase[];
   /** Where the versions are, in addition to the directories of their templates. */
   readonly directories?: readonly string[];
+  /** That of a check, whose stacks already have its values. @default - that of the request */
+  readonly parametersFile?: string | undefined;
   /** Options that apply to the base only. */
   readonly baseOptions?: Partial<ResolvedDeploy>;
   /** Receives the deployed base. Returns an outcome if the update must not be tried. */

@@ -1,5 +1,6 @@
 // Deploys the base of an update in a throwaway account, and then the new version on top of it.
 
+import { isWithin, resolve } from '../../base/host/index.ts';
 import { hasSameValues } from '../../deploy/origins/base-values.ts';
 import {
   buildBaseFailure,
@@ -136,12 +137,26 @@ async function deployValidBase(
   if (outcome?.interrupted) return stop(outcome.result, [], true);
   const failure = invalid.at(-1);
   if (failure && (needsValid || !mayCreate)) return stop(failure.result, invalid);
+  const mistyped = invalid.find((one) => refusesBaseParameter(one, request));
+  if (mistyped) return stop(mistyped.result, invalid);
   if (outcome === undefined || comparison.reviewBase === undefined) return account;
   const unstarted = await runTransaction(account.workspace, request, 'deploy', async ({ worlds }) =>
     worlds.flatMap(listUnstartedServices),
   );
   const refusal = comparison.reviewBase(outcome, unstarted);
   return refusal ? { outcome: refusal, invalid } : account;
+}
+
+/** Such a base is not invalid by itself, so the change is no repair. */
+function refusesBaseParameter(
+  { result }: InvalidBase,
+  { baseParameters = {} }: ResolvedDeploy,
+): boolean {
+  return result.diagnosis.some(
+    ({ where, restsOn = [] }) =>
+      where?.path === 'Parameters' &&
+      restsOn.some(({ name }) => Object.hasOwn(baseParameters, name)),
+  );
 }
 
 /**
@@ -188,7 +203,7 @@ async function compare(
     result,
     result.stacks.filter(({ stackName }) => created.includes(stackName)),
   );
-  const marked = markRefusedValues(mark(result), comparison.request.parameterOverrides);
+  const marked = markRefusedValues(mark(result), findSharedParametersFile(comparison));
   const compared: ResultDocument = {
     ...marked,
     assumptions: [...result.assumptions, ...assumptions],
@@ -245,6 +260,21 @@ async function collectBaseFindings(
     );
   if (undeployed && hasUnmatched()) runs.unshift(...(await undeployed.listUpdates()));
   return runs;
+}
+
+function findSharedParametersFile(comparison: Comparison): string | undefined {
+  const {
+    request,
+    parametersFile = request.parametersFile,
+    baseOptions,
+    directories = [],
+  } = comparison;
+  if (parametersFile === undefined) return undefined;
+  const file = resolve(parametersFile);
+  const hasOwn =
+    resolve(baseOptions?.parametersFile ?? file) !== file ||
+    directories.some((one) => isWithin(resolve(one), file));
+  return hasOwn ? undefined : file;
 }
 
 function listDirectories({

@@ -1,9 +1,11 @@
 // A value of the command reaches both versions, so its refusal must not count as a fault of the base.
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { overcast } from '../../support/command.ts';
+import { createTempDir, overcast } from '../../support/command.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
+import { writeFiles } from './sample-project.ts';
 import { createRepository } from './sample-repository.ts';
 
 const Rules = {
@@ -24,7 +26,7 @@ function createChange(t, Parameters, sections = {}, files = {}) {
     JSON.stringify({
       Parameters,
       ...sections,
-      Resources: { ...createServiceResources(), ...more },
+      Resources: { ...createServiceResources(), ...sections.Resources, ...more },
     });
   const directory = createRepository(
     t,
@@ -59,16 +61,57 @@ test('deploy --only-new fails on a parameter without a value, and passes with th
   assert.equal(run('deploy', '--invent').code, 0);
 });
 
-test("a refused value of the project's own files stays old beside a valid one of the command", (t) => {
-  const Other = { Type: 'String' };
-  const Size = { Type: 'String', AllowedValues: ['small', 'large'] };
-  const file = { 'values.json': '{ "Size": "huge" }' };
-  for (const [run, ...options] of [
-    [createChange(t, { Other, Size: { ...Size, Default: 'huge' } })],
-    [createChange(t, { Other, Size }, {}, file), '--parameters-file', 'values.json'],
-  ]) {
-    const { code, stdout } = run('check', ...options, '--parameter-overrides', 'Other=a');
-    assert.equal(code, 0, stdout);
-    assert.match(stdout, /Also in the base\n.*TEMPLATE-REFUSED/);
-  }
+const Size = { Type: 'String', AllowedValues: ['small', 'large'] };
+const HUGE = '{ "Size": "huge" }';
+
+for (const command of ['check', 'deploy']) {
+  test(`${command} fails on a refused value of the configuration, or of a file outside the repository`, (t) => {
+    const configured = createChange(
+      t,
+      { Size },
+      {},
+      { 'overcast-cfn.yml': 'parameters: { Size: huge }' },
+    );
+    assert.equal(configured(command).code, 2);
+    const file = join(writeFiles(createTempDir(t), { 'values.json': HUGE }), 'values.json');
+    assert.equal(createChange(t, { Size })(command, '--parameters-file', file).code, 2);
+  });
+
+  test(`for ${command}, a refused value of the project's own files stays old beside a valid one of the command`, (t) => {
+    const Other = { Type: 'String' };
+    for (const [run, ...options] of [
+      [createChange(t, { Other, Size: { ...Size, Default: 'huge' } })],
+      [createChange(t, { Other: { ...Other, Unknown: 1 } })],
+      [
+        createChange(t, { Other, Size }, {}, { 'in/values.json': HUGE }),
+        '--parameters-file',
+        'in/values.json',
+      ],
+    ]) {
+      const { code, stdout } = run(command, ...options, '--parameter-overrides', 'Other=a');
+      assert.equal(code, 0, stdout);
+      assert.match(stdout, /also in the base/i);
+    }
+  });
+
+  test(`${command} fails if a nested stack refuses a value of the command, but not a literal of its parent`, (t) => {
+    const child = { Parameters: { Size }, Resources: { Queue: { Type: 'AWS::SQS::Queue' } } };
+    const run = (value, given) => {
+      const Properties = { TemplateURL: 'child.json', Parameters: { Size: value } };
+      const Resources = { Child: { Type: 'AWS::CloudFormation::Stack', Properties } };
+      const files = { 'child.json': JSON.stringify(child) };
+      const change = createChange(t, { Value: { Type: 'String' } }, { Resources }, files);
+      return change(command, '--parameter-overrides', `Value=${given}`).code;
+    };
+    const passed = { Ref: 'Value' };
+    assert.deepEqual([run(passed, 'huge'), run(passed, 'large'), run('huge', 'large')], [1, 0, 0]);
+  });
+}
+
+test('a refused value of --base-parameters does not turn the update into a creation', (t) => {
+  const run = createChange(t, { Size: { ...Size, Default: 'small' } });
+  const codes = ['huge', 'large'].map(
+    (value) => run('deploy', '--base-parameters', `Size=${value}`).code,
+  );
+  assert.deepEqual(codes, [5, 0]);
 });

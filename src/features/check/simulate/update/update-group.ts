@@ -231,6 +231,7 @@ async function updateFrom(
     ...selectVersions(deployed, update),
     needsValid,
     isReplay: update.isReplay === true,
+    parametersFile: change.request.parametersFile,
   };
   const request = {
     ...selectStacks(options, head),
