@@ -65,8 +65,14 @@ export function measureCommand(
   usageFile ??= join(createDirectory(), 'usage.json');
   const result = spawnSync('bash', ['-c', script, 'bash', program, ...preload, ...args], {
     cwd,
-    // Node.js can read extra certificates at every start, which would hide part of a ratio.
-    env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, BENCH_USAGE: usageFile },
+    env: {
+      ...process.env,
+      // Node.js can read extra certificates at every start, which would hide part of a ratio.
+      NODE_EXTRA_CA_CERTS: undefined,
+      // cfn-lint would be compiled at every start.
+      PYTHONDONTWRITEBYTECODE: undefined,
+      BENCH_USAGE: usageFile,
+    },
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     encoding: 'utf8',
     maxBuffer: Number.POSITIVE_INFINITY,
