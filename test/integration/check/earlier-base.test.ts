@@ -95,26 +95,32 @@ const toEnvironments = (version: Version) => ({
 describe('check --only-new with an invalid base', () => {
   test('finds lost data in each environment that a malformed template hides', async (t) => {
     const stages = ['dev', 'staging', 'prod'];
-    const toText = (key: string, stage: string) => {
-      const Parameters = { Stage: { Type: 'String', AllowedValues: stages, Default: 'dev' } };
+    const toText = (key: string, stage: string, hasFiles: boolean) => {
+      const Stage = { Type: 'String', ...(!hasFiles && { AllowedValues: stages, Default: 'dev' }) };
       const Conditions = { IsChanged: { 'Fn::Equals': [{ Ref: 'Stage' }, stage] } };
       const Resources = withTable({ 'Fn::If': ['IsChanged', key, 'id'] });
-      return JSON.stringify({ Parameters, Conditions, Resources });
+      return JSON.stringify({ Parameters: { Stage }, Conditions, Resources });
     };
+    const files = Object.fromEntries(
+      stages.map((Stage) => [`params/${Stage}.json`, JSON.stringify({ Stage })]),
+    );
     const property = fc.property(
       fc.constantFrom(...stages),
       fc.constantFrom('id', 'sku'),
-      (stage, key) => {
-        const valid = toText('id', stage);
-        const { code, introduced } = checkChange(t, [valid, `${valid}}`], toText(key, stage));
+      fc.boolean(),
+      (stage, key, hasFiles) => {
+        const [valid, next] = ['id', key].map((one) => toText(one, stage, hasFiles));
+        const write = (version) => ({ ...toFiles(version), ...(hasFiles && files) });
+        const { code, introduced } = checkChange(t, [valid, `${valid}}`], next, write);
         assert.deepEqual([code, introduced], key === 'id' ? [0, []] : [6, ['DATA-LOSS Orders']]);
       },
     );
     const examples = [
-      ['prod', 'sku'],
-      ['prod', 'id'],
+      ['prod', 'sku', false],
+      ['dev', 'sku', true],
+      ['dev', 'id', true],
     ];
-    await fc.assert(property, { seed: 1, numRuns: 6, examples, endOnFailure: true });
+    await fc.assert(property, { seed: 1, numRuns: 8, examples, endOnFailure: true });
   });
 
   test('passes a repair of a stack that could not be created today', (t) => {

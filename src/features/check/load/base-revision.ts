@@ -21,6 +21,7 @@ import {
   installBase,
   listsStacks,
   loadBaseProject,
+  namesEnvironment,
   type Project,
   type ProjectApp,
   type ProjectChoice,
@@ -181,16 +182,21 @@ export function readBaseRevision(
   return pairFirst(head);
 }
 
-/** A template that cannot be read does not show that the base lacks the environments that it names now. */
+/**
+ * A template that cannot be read names no environments, and no parameter file fits it. So it does not
+ * show that the base lacks them.
+ */
 function listHiddenEnvironments(
   { deployments, stacks }: Project,
   { environments, files }: BaseProject,
 ): readonly string[] {
-  const isHidden = (file: string): boolean =>
-    files.unread.has(file) && stacks.some(({ template }) => template === file);
-  return deployments.flatMap(({ environment, statedIn }) =>
-    !environments.includes(environment) && isHidden(statedIn.file) ? environment : [],
-  );
+  const unread = stacks.flatMap(({ template }) => (files.unread.has(template) ? template : []));
+  if (unread.length === 0) return [];
+  return deployments.flatMap(({ environment, statedIn: { file } }) => {
+    const isStated =
+      unread.includes(file) || (files.paths.includes(file) && namesEnvironment(file, environment));
+    return isStated && !environments.includes(environment) ? environment : [];
+  });
 }
 
 /** Whether the only environment of the base is another one of the work tree, which keeps its values. */
