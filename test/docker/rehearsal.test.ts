@@ -108,10 +108,11 @@ describe('a rehearsal', () => {
       assert.equal(entry?.status, 'unchecked');
     });
 
-  test('lets the test decide if the command fails on a change that was created', async (t) => {
+  test('skips the test, and does not pass, if the command fails on a change that was created', async (t) => {
     const { rehearse } = await commitProject(t, 'exit 1');
-    const { code, seen, stderr } = await rehearse('exit\t9');
-    assert.deepEqual([code, seen], [0, 'test:2 '], stderr);
+    const { code, result, seen, stderr } = await rehearse('exit\t9', '--only-new');
+    assert.deepEqual([code, seen], [5, ''], stderr);
+    assert.match(result.test?.reason ?? '', /--before-update failed with exit code 9/);
   });
 });
 

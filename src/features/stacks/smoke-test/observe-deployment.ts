@@ -84,7 +84,7 @@ export function observeDeployment(
   };
 }
 
-/** The command that precedes a test is written for the base, so only the test decides. */
+/** A test can need the data of the command that precedes it. */
 async function runCommands(
   context: DeployContext,
   stacks: readonly DeployedStack[],
@@ -102,11 +102,11 @@ async function runCommands(
       signal,
       true,
     ));
-  if (first && ['interrupted', 'skipped'].includes(first.status)) return first;
-  const ended = await runSmokeTest(context, stacks, waiter, signal, isBase(request));
-  if (!first || first.status === 'passed' || ended.status === 'passed') return ended;
-  const hint = `Without a base, the command of --before-update ran on the new version, and ${first.reason}. The test may lack its data.`;
-  return { ...ended, hints: [...(ended.hints ?? []), hint] };
+  if (!first || first.status === 'passed')
+    return runSmokeTest(context, stacks, waiter, signal, isBase(request));
+  if (first.status === 'interrupted' || first.status === 'skipped') return first;
+  const skipped = skipTest(`the command of --before-update ${first.reason} on the new version`);
+  return { ...skipped, output: first.output, logs: first.logs };
 }
 
 async function runSmokeTest(
