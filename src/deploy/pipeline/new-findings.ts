@@ -1,15 +1,9 @@
 // Tells the findings that a change introduces from those that its base already has.
 
 import { basename } from 'node:path';
-import { CONFIG_FILES, type Origin } from '../../base/common/index.ts';
 import { identifySubject } from '../../base/findings/index.ts';
-import { existsSync, readFileSync, resolve } from '../../base/host/index.ts';
-import {
-  type FindingResult,
-  findOwningStack,
-  lacksParameterValues,
-  type ResultDocument,
-} from '../../output/result/index.ts';
+import { existsSync, readFileSync } from '../../base/host/index.ts';
+import type { FindingResult, ResultDocument } from '../../output/result/index.ts';
 import {
   type FoundFault,
   isPartOfFault,
@@ -30,9 +24,6 @@ const MATCHERS: readonly ((old: FoundFault, next: FoundFault) => boolean)[] = [
 ];
 
 const RANKS = { note: 0, warning: 1, error: 2 } as const;
-
-/** The start of AWS's messages about a value, also for an assertion under `Rules`. */
-const REFUSED_VALUE = /^Parameter\b/;
 
 const NOTE_HINT =
   'This would stop a new stack. The base is taken as deployed, so it does not stop the update. If the base is not deployed, check without a base.';
@@ -111,38 +102,6 @@ export function markResult(
   );
   const diagnosis = markFindings(result, before, directories);
   return { ...result, diagnosis, ...(suppressed && { suppressed }) };
-}
-
-/**
- * A value that is meant only for this command is refused alike in both versions. That is no fault of
- * the base. As an old one, it would pass every change.
- *
- * @param sharedFile - The absolute path of a parameter file of which the base has no version of its own
- */
-export function markRefusedValues(
-  result: ResultDocument,
-  sharedFile: string | undefined,
-): ResultDocument {
-  const isOwnValue = ({ kind, input, source }: Origin): boolean =>
-    kind === 'given' &&
-    input === 'parameter' &&
-    (source === undefined ||
-      CONFIG_FILES.some((name) => name === basename(source)) ||
-      resolve(source) === sharedFile);
-  const isRefusedValue = (finding: FindingResult): boolean => {
-    const { severity, logicalId, restsOn = [] } = finding;
-    if (severity !== 'error' || logicalId !== null) return false;
-    const owner = findOwningStack(finding, result.stacks);
-    const stack = result.stacks.find(({ stackName }) => stackName === owner);
-    if (!stack?.failure) return false;
-    return REFUSED_VALUE.test(stack.failure.reason)
-      ? restsOn.some(isOwnValue)
-      : lacksParameterValues(stack) && finding.where?.path === 'Parameters';
-  };
-  const diagnosis = result.diagnosis.map((one) =>
-    isRefusedValue(one) ? markAge(one, false) : one,
-  );
-  return { ...result, diagnosis };
 }
 
 /** A fault of the base stands for one fault only, so that a second one of its kind is new. */

@@ -12,6 +12,7 @@ import {
 } from '../../deploy/origins/base-values.ts';
 import type { InvalidBase } from '../../deploy/pipeline/base-failure.ts';
 import type { BaseRun } from '../../deploy/pipeline/new-findings.ts';
+import type { CommandValues } from '../../deploy/pipeline/refused-values.ts';
 import type { PlaceholderMemory } from '../../deploy/planning/plan-stacks.ts';
 import {
   type Outcome,
@@ -69,8 +70,8 @@ export interface Versions {
   readonly unreadable?: readonly InvalidBase[];
   /** Where the versions are, in addition to the directories of their templates. */
   readonly directories?: readonly string[];
-  /** That of a check, whose stacks already have its values. @default - that of the request */
-  readonly parametersFile?: string | undefined;
+  /** @default - those of the request */
+  readonly commandValues?: CommandValues;
   /** Options that apply to the base only. */
   readonly baseOptions?: Partial<ResolvedDeploy>;
   /** Receives the deployed base. Returns an outcome if the update must not be tried. */

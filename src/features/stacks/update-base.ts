@@ -1,18 +1,13 @@
 // Deploys the base of an update in a throwaway account, and then the new version on top of it.
 
-import { isWithin, resolve } from '../../base/host/index.ts';
 import { hasSameValues } from '../../deploy/origins/base-values.ts';
 import {
   buildBaseFailure,
   createBaseWarning,
   type InvalidBase,
 } from '../../deploy/pipeline/base-failure.ts';
-import {
-  type BaseRun,
-  listBaseNotes,
-  markRefusedValues,
-  markResult,
-} from '../../deploy/pipeline/new-findings.ts';
+import { type BaseRun, listBaseNotes, markResult } from '../../deploy/pipeline/new-findings.ts';
+import { type CommandValues, markRefusedValues } from '../../deploy/pipeline/refused-values.ts';
 import { type Outcome, omitProgress, type ResolvedDeploy } from '../../deploy/requests/index.ts';
 import { runTransaction } from '../../deploy/workspace/transaction.ts';
 import { createWorkspace, type Workspace } from '../../deploy/workspace/workspace.ts';
@@ -203,7 +198,10 @@ async function compare(
     result,
     result.stacks.filter(({ stackName }) => created.includes(stackName)),
   );
-  const marked = markRefusedValues(mark(result), findSharedParametersFile(comparison));
+  const marked = markRefusedValues(
+    mark(result),
+    comparison.commandValues ?? readCommandValues(comparison),
+  );
   const compared: ResultDocument = {
     ...marked,
     assumptions: [...result.assumptions, ...assumptions],
@@ -262,19 +260,10 @@ async function collectBaseFindings(
   return runs;
 }
 
-function findSharedParametersFile(comparison: Comparison): string | undefined {
-  const {
-    request,
-    parametersFile = request.parametersFile,
-    baseOptions,
-    directories = [],
-  } = comparison;
-  if (parametersFile === undefined) return undefined;
-  const file = resolve(parametersFile);
-  const hasOwn =
-    resolve(baseOptions?.parametersFile ?? file) !== file ||
-    directories.some((one) => isWithin(resolve(one), file));
-  return hasOwn ? undefined : file;
+function readCommandValues({ request, baseOptions }: Comparison): CommandValues {
+  const { parameterOverrides: overrides, parametersFile: file } = request;
+  const isShared = (baseOptions?.parametersFile ?? file) === file;
+  return { overrides, file: isShared ? file : undefined, unchanged: [] };
 }
 
 function listDirectories({

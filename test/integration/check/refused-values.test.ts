@@ -21,7 +21,7 @@ const CASES = [
 ];
 
 /** The change adds a topic. */
-function createChange(t, Parameters, sections = {}, files = {}) {
+function createChange(t, Parameters, sections = {}, files = {}, added = {}) {
   const toText = (more) =>
     JSON.stringify({
       Parameters,
@@ -31,7 +31,7 @@ function createChange(t, Parameters, sections = {}, files = {}) {
   const directory = createRepository(
     t,
     { 'web.json': toText({}), ...files },
-    { 'web.json': toText({ Topic: { Type: 'AWS::SNS::Topic' } }) },
+    { 'web.json': toText({ Topic: { Type: 'AWS::SNS::Topic' } }), ...added },
   );
   return (command, ...options) =>
     overcast([command, 'web.json', '--base', 'HEAD', '--only-new', ...options], directory);
@@ -65,16 +65,11 @@ const Size = { Type: 'String', AllowedValues: ['small', 'large'] };
 const HUGE = '{ "Size": "huge" }';
 
 for (const command of ['check', 'deploy']) {
-  test(`${command} fails on a refused value of the configuration, or of a file outside the repository`, (t) => {
-    const configured = createChange(
-      t,
-      { Size },
-      {},
-      { 'overcast-cfn.yml': 'parameters: { Size: huge }' },
-    );
-    assert.equal(configured(command).code, 2);
-    const file = join(writeFiles(createTempDir(t), { 'values.json': HUGE }), 'values.json');
-    assert.equal(createChange(t, { Size })(command, '--parameters-file', file).code, 2);
+  test(`${command} fails on a refused value of a file that the base lacks`, (t) => {
+    const outside = join(writeFiles(createTempDir(t), { 'values.json': HUGE }), 'values.json');
+    const run = createChange(t, { Size }, {}, {}, { 'in/values.json': HUGE });
+    for (const file of [outside, 'in/values.json'])
+      assert.equal(run(command, '--parameters-file', file).code, 2, file);
   });
 
   test(`for ${command}, a refused value of the project's own files stays old beside a valid one of the command`, (t) => {
@@ -82,6 +77,7 @@ for (const command of ['check', 'deploy']) {
     for (const [run, ...options] of [
       [createChange(t, { Other, Size: { ...Size, Default: 'huge' } })],
       [createChange(t, { Other: { ...Other, Unknown: 1 } })],
+      [createChange(t, { Other, Size }, {}, { 'overcast-cfn.yml': 'parameters: { Size: huge }' })],
       [
         createChange(t, { Other, Size }, {}, { 'in/values.json': HUGE }),
         '--parameters-file',
@@ -114,4 +110,12 @@ test('a refused value of --base-parameters does not turn the update into a creat
     (value) => run('deploy', '--base-parameters', `Size=${value}`).code,
   );
   assert.deepEqual(codes, [5, 0]);
+});
+
+test('a refused value does not block a change that leaves the stack alone, whatever is simulated', (t) => {
+  const web = JSON.stringify({ Parameters: { Size }, Resources: createServiceResources() });
+  const directory = createRepository(t, { 'web.json': web }, { 'README.md': 'Shop' });
+  const check = ['check', '--base', 'HEAD', '--only-new', '--parameter-overrides', 'Size=huge'];
+  for (const options of [[], ['--output', 'json'], ['--all-environments']])
+    assert.equal(overcast([...check, ...options], directory).code, 0, options.join());
 });

@@ -35,7 +35,7 @@ export function decideDeployedGroup(
     const path = project.stacks.find((one) => one.name === name)?.template ?? '';
     if (base === undefined || next === undefined) return false;
     return old
-      ? describeInputs(old) !== describeInputs(next)
+      ? describeTemplates(old) !== describeTemplates(next)
       : !next.isAttached || base.files.read(path) !== loaded.files.read(path);
   });
   const group: GroupFiles = {
@@ -55,7 +55,8 @@ export function decideDeployedGroup(
   return { ...group, stacks: linked, spare, order: orderStacks(linked, group) };
 }
 
-function describeInputs(stack: LinkedTarget): string {
+/** Equal for two versions of a stack that have the same templates and values. */
+export function describeTemplates(stack: LinkedTarget): string {
   const { template, parameters } = stack;
   const nested = readsFiles(template.text) ? readFootprint(stack, () => undefined).nested : [];
   return JSON.stringify([template.text, parameters, nested.map(({ text }) => text)]);

@@ -46,6 +46,7 @@ import {
 import { markRun } from '../results/mark-run.ts';
 import { locateRemovedResources } from '../results/removed-resources.ts';
 import { reuseUpdate } from '../reuse/reuse-updates.ts';
+import { readCommandValues } from './command-values.ts';
 import type { GroupDeployer } from './run-group.ts';
 
 export interface Change {
@@ -231,7 +232,7 @@ async function updateFrom(
     ...selectVersions(deployed, update),
     needsValid,
     isReplay: update.isReplay === true,
-    parametersFile: change.request.parametersFile,
+    commandValues: readCommandValues(change.request, change.base, update.named.stacks, head),
   };
   const request = {
     ...selectStacks(options, head),
