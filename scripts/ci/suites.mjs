@@ -37,11 +37,16 @@ const MAIN_JOB = under(
 /** `npm ci` builds the package, and `npm run build` adds the tests. No later stage builds them again. */
 export const BUILD = ['build', 10, 'npm ci --no-audit --no-fund && npm run build'];
 export const CODE = ['code', 5, 'npm run check:code'];
+export const PYTHON = [
+  'python',
+  5,
+  'scripts/with-python.sh "ruff==0.17.9 mypy==2.5.0" scripts/check-python.sh',
+];
 const QUICK = ['quick', 8, 'scripts/without-root.sh npm test'];
 
 export const GATE = [
   CODE,
-  ['python', 5, 'scripts/with-python.sh "ruff==0.17.9 mypy==2.5.0" scripts/check-python.sh'],
+  PYTHON,
   QUICK,
   ['slow', 25, 'scripts/without-root.sh npm test -- --part=gate'],
   ['tarball', 8, 'npm run test:package -- tarball'],
