@@ -17,6 +17,7 @@ function startGate(t: TestContext, stages: unknown[][], build = 'true') {
   const table = {
     BUILD: ['build', 1, build],
     CODE: [],
+    PYTHON: [],
     GATE: [...stages, ['last', 1, 'touch last']],
     SUITES: {},
     LAST_RELEASE: { version: '1.0.0', commit: 'abcdef12' },

@@ -61,6 +61,7 @@ describe('the gate and the suites', () => {
     for (const name of ['check:code', ...names.filter((one) => one.startsWith('test:'))])
       assert.match(stages, new RegExp(`npm run ${name}$`, 'm'));
     assert.match(stages, /without-root.sh npm run test:full\n.*check-rules/);
+    assert.match(stages, /check-python\.sh$/m);
     assert.doesNotMatch(stages, / audit/);
   });
 
