@@ -1,4 +1,5 @@
 import type { EpochMs, JsonValue, LogicalId, Path, SourceSpan } from '../../base/common/index.ts';
+import { toHelp } from '../../base/common/index.ts';
 import type {
   BlockedConnection,
   ContainerDefinitionSummary,
@@ -71,7 +72,7 @@ export function toCauseFinding(context: DiagnosisContext, cause: ServiceFailureC
     logicalId: resource.usedBy ?? resource.logicalId,
     where: locateResource(context.findSource(resource.logicalId), resource.logicalId, path),
     evidence: because === undefined ? [] : [{ source: 'inference', atMs: null, text: because }],
-    ...(hint === undefined ? {} : { hint }),
+    ...(hint === undefined ? {} : toHelp({ hint, meant: cause.meant })),
     ...(remedies === undefined ? {} : { remedies }),
     ...(key === undefined ? {} : { key }),
     ...(relation === undefined ? {} : { relation }),

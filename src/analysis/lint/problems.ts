@@ -1,4 +1,5 @@
 import type { FailureDetail, LogicalId, Path } from '../../base/common/index.ts';
+import { toHelp } from '../../base/common/index.ts';
 import { creationOnly, describeEdit, type FixCandidate } from '../../base/findings/index.ts';
 import type { RuleViolation } from '../../cloudformation/resources/index.ts';
 import type { LintProblem } from './rule.ts';
@@ -30,14 +31,14 @@ export function toCreationData({
 
 /** Reports a service's validation error, with a fix candidate if the correct value is known. */
 export function toRequestProblem(logicalId: LogicalId, error: RuleViolation): LintProblem {
-  const { message, hint, right: value } = error;
+  const { message, right: value } = error;
   const path = toPropertyPath(logicalId, ...error.path);
   const problem: LintProblem = {
     code: 'SERVICE-REQUEST',
     path,
     message,
     title: message,
-    hint,
+    ...toHelp(error),
     ...toCreationData(error),
   };
   if (value === undefined) return problem;

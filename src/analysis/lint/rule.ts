@@ -50,6 +50,7 @@ export interface LintProblem
       | 'data'
       | 'key'
       | 'message'
+      | 'meant'
       | 'relation'
       | 'harm'
       | 'awaited'

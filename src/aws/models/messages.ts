@@ -1,6 +1,7 @@
 import {
+  askAboutName,
   assertNever,
-  formatMeantName,
+  type Help,
   type JsonValue,
   type Path,
   suggestName,
@@ -19,9 +20,8 @@ export type BrokenConstraint =
   | { readonly kind: 'pattern'; readonly pattern: string }
   | { readonly kind: 'enum'; readonly values: readonly string[] };
 
-export interface ViolationText {
+export interface ViolationText extends Help {
   readonly message: string;
-  readonly hint: string;
   /** A corrected value, if one can be derived. */
   readonly right?: JsonValue;
 }
@@ -126,7 +126,7 @@ export function suggestAllowedValue(value: string, values: readonly string[]): A
   const near = corrected ?? (values.length > 2 ? suggestName(value, values) : undefined);
   const list = values.length > MAX_LISTED ? [...values.slice(0, MAX_LISTED), '…'] : values;
   return {
-    hint: near === undefined ? `Use one of: ${list.join(', ')}.` : formatMeantName(near),
+    ...(near === undefined ? { hint: `Use one of: ${list.join(', ')}.` } : askAboutName(near)),
     ...(corrected !== undefined && { right: corrected }),
   };
 }

@@ -13,6 +13,8 @@ export interface FailureDetail {
   /** Names and numbers that appear in the message. */
   readonly values?: { readonly [name: string]: string };
   readonly hint?: string;
+  /** The name that the hint asks about. */
+  readonly meant?: string | undefined;
   /** What causes the failure, if the message omits it: physical IDs, an attribute or a port. */
   readonly blockers?: readonly string[];
   /** The resource that holds a unique value until the update has replaced or removed it. */

@@ -39,6 +39,7 @@ export { defineFailure, withBlockers, withDetail } from './failure.ts';
 export { findDeep } from './find-deep.ts';
 export type { DueEntry, DueHeap } from './heap.ts';
 export { createHeap, delayDue, peekDueMs, popDue, pushDue } from './heap.ts';
+export { askAboutName, type Help, type Hint, joinHelp, toHelp } from './help.ts';
 export type {
   Brand,
   ClusterArn,
@@ -157,7 +158,6 @@ export {
   maskValues,
   selectLongValues,
 } from './mask-output.ts';
-export { formatMeantName, readMeantName } from './meant-name.ts';
 export { memoize, memoizeWeakly } from './memoize.ts';
 export type { NetworkHop } from './network-hop.ts';
 export { omitUndefined } from './omit-undefined.ts';

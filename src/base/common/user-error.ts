@@ -41,6 +41,8 @@ export type UserErrorDetail =
 export interface UserErrorDetails {
   /** How to fix the problem. */
   readonly hint: string;
+  /** @internal The name that the hint asks about. */
+  readonly meant?: string | undefined;
   readonly span?: SourceSpan | undefined;
   readonly cause?: unknown;
   readonly others?: readonly UserError[];
@@ -62,15 +64,18 @@ export class UserError extends Error {
   readonly others: readonly UserError[];
   /** @internal */
   declare readonly detail?: UserErrorDetail;
+  /** @internal */
+  declare readonly meant?: string;
 
   constructor(code: UserErrorCode, message: string, details: UserErrorDetails) {
-    const { hint, span, cause, others = [], detail } = details;
+    const { hint, span, cause, others = [], detail, meant } = details;
     super(message, cause === undefined ? undefined : { cause });
     this.code = code;
     this.hint = hint;
     this.others = others;
     if (span !== undefined) this.span = span;
     if (detail !== undefined) this.detail = detail;
+    if (meant !== undefined) this.meant = meant;
   }
 }
 

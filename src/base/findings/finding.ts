@@ -97,6 +97,8 @@ export interface FindingDescription {
   readonly blockedBy?: string;
   /** The cause and how to fix it. */
   readonly hint?: string;
+  /** @internal The name that the hint asks about. */
+  readonly meant?: string | undefined;
   /** The AWS CLI command that frees a stack on AWS. It is also a line of `hint`. */
   readonly command?: string;
   readonly fix?: Fix;
@@ -134,6 +136,15 @@ export function assignToStack(
 /** Whether a candidate is worth trying although the stack is stable. */
 export function hasWarningFix({ remedies = [] }: Finding): boolean {
   return remedies.some(({ succeedsIf }) => succeedsIf === 'fewer-findings');
+}
+
+/** Returns the spelling to try as a fix. A generated template is never corrected. */
+export function findSpelling({
+  meant,
+  constructPath,
+  severity,
+}: Pick<Finding, 'meant' | 'constructPath' | 'severity'>): string | undefined {
+  return constructPath !== undefined || severity === 'note' ? undefined : meant;
 }
 
 export function listFailedResources({

@@ -37,6 +37,7 @@ export {
   type FindingSite,
   type FindingSubject,
   type FixCandidate,
+  findSpelling,
   hasWarningFix,
   isErrorFinding,
   listFailedResources,

@@ -5,6 +5,7 @@ import {
   type FailureDetail,
   type FailureFormat,
   type FailureParser,
+  toHelp,
   UserError,
 } from '../../base/common/index.ts';
 import type { FailureCause } from '../../base/events/index.ts';
@@ -29,7 +30,7 @@ export class ResolutionError extends UserError {
 export function toEngineFailure(error: unknown): DetailedFailure {
   if (error instanceof ResolutionError) return error.failure;
   if (!(error instanceof UserError)) throw error;
-  return { message: error.message, detail: { kind: 'invalid-function', hint: error.hint } };
+  return { message: error.message, detail: { kind: 'invalid-function', ...toHelp(error) } };
 }
 
 /** Handler error codes that mean the service rejected the request. */

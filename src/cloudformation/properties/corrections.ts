@@ -1,15 +1,18 @@
 /** Explains schema violations in plain words. AWS's own messages are in `violation.ts`. */
 
 import {
+  askAboutName,
   type FailureDetail,
   formatChoices,
-  formatMeantName,
+  type Hint,
   isMisspelling,
   isObject,
   type JsonObject,
   type JsonValue,
+  joinHelp,
   type Path,
   suggestName,
+  toHelp,
 } from '../../base/common/index.ts';
 import type { TypeFacts } from '../schemas/index.ts';
 import { findOtherName, findOwningType, RESOURCE_ATTRIBUTES } from './new-properties.ts';
@@ -101,7 +104,7 @@ export function describeViolations(
   return {
     kind,
     path,
-    hint: suggestCorrection(first, findViolatedSchemas(facts, first), properties, facts),
+    ...toHelp(suggestCorrection(first, findViolatedSchemas(facts, first), properties, facts)),
     ...(problem && { summary: `${path.join('/') || 'Properties'}: ${problem}` }),
   };
 }
@@ -117,7 +120,7 @@ export function suggestCorrection(
   schemas: readonly JsonObject[],
   properties: JsonObject,
   facts?: TypeFacts,
-): string {
+): Hint {
   const { keyword, path, newerThan } = violation;
   if (newerThan !== undefined) {
     return `The property was not checked or simulated. Remove it unless the documentation of the resource type lists it, because AWS rejects most unknown properties.`;
@@ -143,7 +146,8 @@ export function suggestCorrection(
       const [meant, other] = new Set(
         allowed.map(String).filter((one) => isMisspelling(given, one)),
       );
-      return `Use ${formatValues(given, allowed)}.${meant && !other ? ` ${formatMeantName(meant)}` : ''}`;
+      const choices = `Use ${formatValues(given, allowed)}.`;
+      return meant && !other ? joinHelp(choices, askAboutName(meant)) : choices;
     }
     case 'members':
       return suggestAlternatives(schemas) ?? suggestConstraint(keyword, schemas);
@@ -168,11 +172,11 @@ function suggestKey(
   path: Path,
   schemas: readonly JsonObject[],
   facts: TypeFacts | undefined,
-): string {
+): Hint {
   const key = String(path.at(-1));
   const known = schemas.flatMap(listPropertyNames);
   const closest = suggestName(key, known) ?? (facts && findOtherName(facts, key, known));
-  if (closest !== undefined) return formatMeantName(closest);
+  if (closest !== undefined) return askAboutName(closest);
   const places = facts ? listOtherPlaces(facts, path) : [];
   if (places.length > 0)
     return `${key} belongs under ${places.join(' or ')}. Move it there, or remove it.`;

@@ -5,6 +5,7 @@ import type {
   Environment,
   FailureDetail,
   FailureParser,
+  Help,
   JsonObject,
   JsonValue,
   Path,
@@ -132,14 +133,13 @@ export interface ResourceFailure {
   readonly detail?: FailureDetail;
 }
 
-export interface RuleViolation extends ResourceFailure {
+export interface RuleViolation extends ResourceFailure, Help {
   /** Another property whose change can bring the violation about. */
   readonly otherProperty?: string;
   /** Stacks deploy with the value, and no source reports a failure. */
   readonly isTolerated?: true;
   /** The property to change, relative to `Properties`. */
   readonly path: Path;
-  readonly hint: string;
   /** A corrected value for `path`, if one can be derived. */
   readonly right?: JsonValue;
   /** Omitted if AWS documents the rule or was observed to enforce it. */

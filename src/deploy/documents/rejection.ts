@@ -1,4 +1,4 @@
-import { UserError } from '../../base/common/index.ts';
+import { toHelp, UserError } from '../../base/common/index.ts';
 import { type Finding, toFindingTarget } from '../../base/findings/index.ts';
 import type { Template } from '../../input/template/index.ts';
 import {
@@ -60,14 +60,14 @@ export function describeRejection(
   };
   if (error instanceof AnnotationError) return { failure, findings: error.findings };
   const findings = assignToTarget(
-    [error, ...error.others].map(({ code, message, hint, span, detail }) => ({
+    [error, ...error.others].map(({ code, message, hint, meant, span, detail }) => ({
       code: code === 'ValidationError' ? 'TEMPLATE-REFUSED' : 'INPUT-UNUSABLE',
       severity: 'error',
       message,
       title: message,
       ...toFindingTarget(span, template && span && findEnclosingPath(template, span)),
       evidence: [],
-      hint,
+      ...toHelp({ hint, meant }),
       ...(detail?.kind === 'rejected-value' &&
         detail.origins.length > 0 && { restsOn: detail.origins }),
     })),

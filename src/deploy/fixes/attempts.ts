@@ -1,11 +1,6 @@
-import {
-  getAtPath,
-  type JsonValue,
-  type Path,
-  readMeantName,
-  toPointer,
-} from '../../base/common/index.ts';
+import { getAtPath, type JsonValue, type Path, toPointer } from '../../base/common/index.ts';
 import type { Finding, FixCandidate } from '../../base/findings/index.ts';
+import { findSpelling } from '../../base/findings/index.ts';
 import {
   applyTextEdits,
   editTemplate,
@@ -63,7 +58,7 @@ export function listAttempts(
 }
 
 function listSpellingAttempts(finding: Finding, target: StackTarget): readonly Attempt[] {
-  if (readMeantName(finding) === undefined) return [];
+  if (findSpelling(finding) === undefined) return [];
   const template = findTemplateOf(finding, target);
   const correction = template.file === finding.where?.file && findCorrection(finding, template);
   if (!correction) return [];

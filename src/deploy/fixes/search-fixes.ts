@@ -1,8 +1,13 @@
 // Chooses among the fix candidates of one stack.
 
 import { isDeepStrictEqual } from 'node:util';
-import { computeDigest, readMeantName, toPointer } from '../../base/common/index.ts';
-import { type Finding, hasTrait, identifyProblem } from '../../base/findings/index.ts';
+import { computeDigest, toPointer } from '../../base/common/index.ts';
+import {
+  type Finding,
+  findSpelling,
+  hasTrait,
+  identifyProblem,
+} from '../../base/findings/index.ts';
 import { receiveAbort } from '../../base/host/index.ts';
 import {
   createUnifiedDiff,
@@ -152,7 +157,7 @@ export async function suggestSameFix(
       isDeepStrictEqual([toPatch(one), one.parameters], [fix?.patch, fix?.parameters ?? {}]),
     );
   const changed = attempt && (await applyEdits(attempt));
-  if (!fix || !attempt || !changed || readMeantName(tried) !== readMeantName(attempt.finding))
+  if (!fix || !attempt || !changed || findSpelling(tried) !== findSpelling(attempt.finding))
     return undefined;
   const reasons = [
     tried.suggestedFix?.reason,

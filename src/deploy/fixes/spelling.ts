@@ -1,12 +1,8 @@
 // Turns the spelling that a finding's help knows into an edit of the one misspelled word.
 
-import {
-  computeEditDistance,
-  isMisspelling,
-  readMeantName,
-  UserError,
-} from '../../base/common/index.ts';
+import { computeEditDistance, isMisspelling, UserError } from '../../base/common/index.ts';
 import type { Finding } from '../../base/findings/index.ts';
+import { findSpelling } from '../../base/findings/index.ts';
 import {
   applyTextEdits,
   parseTemplate,
@@ -20,7 +16,7 @@ export interface Correction extends TextEdit {
   readonly caveat: string | undefined;
 }
 
-type Subject = Pick<Finding, 'hint' | 'constructPath' | 'severity'> & {
+type Subject = Pick<Finding, 'meant' | 'constructPath' | 'severity'> & {
   readonly where: { readonly line: number; readonly column: number } | null;
 };
 
@@ -31,7 +27,7 @@ const LINE_LENGTH_MAX = 2000;
 /** Returns undefined unless exactly one word at the finding is a misspelling of the meant name. */
 export function findCorrection(finding: Subject, template: Template): Correction | undefined {
   const { where } = finding;
-  const after = readMeantName(finding);
+  const after = findSpelling(finding);
   if (after === undefined || where === null || template.wrapper === 'string') return undefined;
   const separators = [...':./-'].filter((one) => after.includes(one)).join('');
   const word = new RegExp(`\\w+(?:[${separators}]+\\w+)*`, 'g');

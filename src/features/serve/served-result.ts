@@ -1,4 +1,4 @@
-import { readMeantName } from '../../base/common/index.ts';
+import { findSpelling } from '../../base/findings/index.ts';
 import {
   buildResultDocument,
   type StackReport,
@@ -62,7 +62,7 @@ async function inspectOperation(
   );
   const targets = [plan.target];
   const hasCandidates = done.some(({ findings }) =>
-    findings.some((one) => one.remedies?.length || readMeantName(one)),
+    findings.some((one) => one.remedies?.length || findSpelling(one)),
   );
   if (isRealTime(world) || !hasCandidates) return { reports: done, targets };
   const repeat = () => predictDeploy(context, tx, targets, settings.timing);

@@ -1,5 +1,6 @@
 import type {
   Environment,
+  Hint,
   JsonObject,
   JsonValue,
   LogicalId,
@@ -195,7 +196,7 @@ export interface CompiledTemplate {
    * stack enters ROLLBACK_IN_PROGRESS with this reason (CloudFormation rule 0.4).
    */
   readonly preflightFailure?: string;
-  readonly preflightHint?: string;
+  readonly preflightHint?: Hint;
   /** The path of the preflight failure, unless its message includes one. */
   readonly preflightPath?: Path;
   /** Locates a failure that does not depend on the value at that position. */
@@ -225,7 +226,7 @@ export interface CompileReport {
   readonly ssmOrigins: Map<string, Origin>;
   /** See `CompiledTemplate.preflightFailure`. The first failure wins. */
   preflightFailure: string | undefined;
-  preflightHint: string | undefined;
+  preflightHint: Hint | undefined;
   preflightPath: Path | undefined;
   preflightSpan?: SourceSpan;
 }

@@ -1,9 +1,11 @@
 import {
   appendChoices,
-  formatMeantName,
+  askAboutName,
+  type Hint,
   type Path,
   type SourceSpan,
   suggestName,
+  toHelp,
   UserError,
 } from '../../base/common/index.ts';
 import type { Template } from '../template/index.ts';
@@ -16,7 +18,7 @@ export function toTemplateError(
   template: Template,
   message: string,
   at: LinkedPath,
-  hint: string,
+  hint: Hint,
 ): UserError {
   const path = flattenPath(at);
   return toErrorAtSpan(template.locate(path), message, hint, path);
@@ -30,11 +32,12 @@ export function toTemplateError(
 export function toErrorAtSpan(
   span: SourceSpan | undefined,
   message: string,
-  hint: string,
+  advice: Hint,
   path?: Path,
 ): UserError {
   const detail: UserError['detail'] = path && { kind: 'rejected-value', path, origins: [] };
-  const details = { hint: maskNoEcho(hint), ...(span && { span }), detail };
+  const { hint, meant } = toHelp(advice);
+  const details = { hint: maskNoEcho(hint), meant, ...(span && { span }), detail };
   return new UserError('ValidationError', maskNoEcho(message), details);
 }
 
@@ -43,9 +46,10 @@ export function toUnsupportedError(
   template: Template,
   message: string,
   at: LinkedPath,
-  hint: string,
+  hint: Hint,
 ): UserError {
-  return new UserError('NotAvailable', message, { hint, span: template.locate(flattenPath(at)) });
+  const span = template.locate(flattenPath(at));
+  return new UserError('NotAvailable', message, { ...toHelp(hint), span });
 }
 
 /** Returns a spelling suggestion, or else the instruction and the declared names, closest first. */
@@ -54,15 +58,15 @@ export function suggestDeclared(
   declared: Iterable<string>,
   label: string,
   instruction: string,
-): string {
+): Hint {
   const names = [...declared];
   return didYouMean(name, names, appendChoices(instruction, `Declared ${label}`, name, names));
 }
 
 /** Returns a spelling suggestion, or `fallback` if no candidate is close. */
-export function didYouMean(name: string, candidates: Iterable<string>, fallback: string): string {
+export function didYouMean(name: string, candidates: Iterable<string>, fallback: Hint): Hint {
   const suggestion = suggestName(name, [...candidates]);
-  return suggestion === undefined ? fallback : formatMeantName(suggestion);
+  return suggestion === undefined ? fallback : askAboutName(suggestion);
 }
 
 /** Fails the stack after AWS accepts the request. The first such failure wins. */

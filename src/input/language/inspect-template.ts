@@ -1,4 +1,10 @@
-import { appendChoices, type LogicalId } from '../../base/common/index.ts';
+import {
+  appendChoices,
+  type Hint,
+  joinHelp,
+  type LogicalId,
+  toHelp,
+} from '../../base/common/index.ts';
 import type { Template } from '../template/index.ts';
 import { type TemplateErrors, tryOrCollect } from './collect-errors.ts';
 import { type ResourceDependencies, validateNoCycles } from './cycles.ts';
@@ -180,17 +186,16 @@ export function createUnresolvedErrors(
   });
   const [first] = entries;
   if (first === undefined) return [];
-  const groups = new Map<string | undefined, typeof entries>();
-  for (const entry of entries) groups.set(entry.hint, [...(groups.get(entry.hint) ?? []), entry]);
-  const hints = [...groups].map(([hint, group]) => {
+  const groups = Map.groupBy(entries, ({ hint }) => hint && toHelp(hint).hint);
+  const hints = [...groups.values()].map((group) => {
+    const { name, known, hint } = group[0] ?? first;
     const labels = entries.length === 1 ? first.name : group.map(({ label }) => label).join(', ');
-    if (hint !== undefined) return entries.length === 1 ? hint : `${labels}: ${hint}`;
-    const { name, known } = group[0] ?? first;
+    if (hint !== undefined) return entries.length === 1 ? hint : joinHelp(`${labels}:`, hint);
     const instruction = `Declare ${labels} under Parameters or Resources.`;
     return appendChoices(instruction, 'Declared names', name, known);
   });
   const message = options.message([...unresolved.keys()].join(', '));
-  return [toTemplateError(template, message, first.at, hints.join(' '))];
+  return [toTemplateError(template, message, first.at, joinHelp(...hints))];
 }
 
 /** Returns undefined if nothing suggests another mistake than a missing declaration. */
@@ -199,13 +204,13 @@ function findNameHint(
   at: LinkedPath,
   referable: readonly string[],
   { known, hint }: UnresolvedOptions,
-): string | undefined {
+): Hint | undefined {
   if (hint === undefined && isShellVariable(name, at)) return formatShellHint(name);
   if (known.includes(name)) return 'Resources cannot be referenced here.';
   return didYouMean(name, referable, hint?.(name) ?? formatReferenceHint(name, known)) || undefined;
 }
 
-function formatReferenceHint(name: string, known: readonly string[]): string {
+function formatReferenceHint(name: string, known: readonly string[]): Hint {
   const [resource = '', ...attribute] = name.split('.');
   if (attribute.length > 0 && known.includes(resource))
     return `Use !GetAtt ${name} to reference an attribute.`;

@@ -50,6 +50,7 @@ export function toFindingResult(finding: Finding): FindingResult {
     ...(finding.affects && { affects: finding.affects }),
     ...(finding.locatedIn !== undefined && { locatedIn: finding.locatedIn }),
     ...(hint !== undefined && { hint }),
+    ...(finding.meant !== undefined && { meant: finding.meant }),
     ...(networkPath && { networkPath }),
     ...(finding.blockedBy !== undefined && { blockedBy: finding.blockedBy }),
     ...(fix && { fix }),
@@ -72,6 +73,7 @@ export function omitFaults(finding: FindingResult): FindingResult {
   const {
     [ATTACHMENT]: _faults,
     awaited,
+    meant,
     repeats,
     ...rest
   }: FindingResult & { [ATTACHMENT]?: unknown } = finding;

@@ -1,5 +1,7 @@
 import {
-  formatMeantName,
+  askAboutName,
+  type Hint,
+  joinHelp,
   listContainerDefinitions,
   suggestName,
 } from '../../../base/common/index.ts';
@@ -11,7 +13,7 @@ const NAMES_SHOWN = 3;
 export function getUnknownHostHint(
   { definition, hostNames }: FailedServiceSnapshot,
   host: string,
-): string {
+): Hint {
   const { known = [], unknown = [] } = hostNames ?? {};
   const named = unknown.find((entry) => entry.host === host);
   const source = named === undefined ? '' : ` in ${named.variable ?? 'the command'}`;
@@ -25,7 +27,11 @@ export function getUnknownHostHint(
     'Unlike Docker Compose, ECS does not register service names. Use Service Connect or Cloud Map, or pass the address to this container.';
   const closest = findClosestName(host, known);
   if (closest !== undefined)
-    return `${cause} ${formatMeantName(closest)} Only the names that Service Connect or Cloud Map registers resolve.`;
+    return joinHelp(
+      cause,
+      askAboutName(closest),
+      'Only the names that Service Connect or Cloud Map registers resolve.',
+    );
   const names =
     known.length === 0
       ? ''
@@ -51,6 +57,5 @@ export function addUnknownHost(
   const found = unknown.find(({ container }) => failing.includes(container));
   if (found === undefined) return cause;
   if (cause.unknownHost === found.host) return cause;
-  const hint = `${cause.hint ?? ''} ${getUnknownHostHint(service, found.host)}`;
-  return { ...cause, hint: hint.trim() };
+  return { ...cause, ...joinHelp(cause.hint, getUnknownHostHint(service, found.host)) };
 }

@@ -74,6 +74,7 @@ export interface ServiceFailureCause extends Pick<Finding, 'key' | 'relation'> {
   readonly resource: ResourceSnapshot;
   readonly path: Path;
   readonly hint?: string;
+  readonly meant?: string | undefined;
   /** The host name that `hint` already explains. */
   readonly unknownHost?: string;
   /** One sentence of supporting evidence. */

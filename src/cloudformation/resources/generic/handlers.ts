@@ -1,5 +1,6 @@
 import type { ResourceStore } from '../../../aws/resources/index.ts';
 import type { JsonObject } from '../../../base/common/index.ts';
+import { toHelp } from '../../../base/common/index.ts';
 import type {
   HandlerErrorCode,
   HandlerRequest,
@@ -52,10 +53,10 @@ export function toFailedEvent(
   return { status: 'FAILED', errorCode, message, ...(detail && { detail }) };
 }
 
-export function failValidation({ message, path, hint, detail }: RuleViolation): ProgressEvent {
+export function failValidation({ message, path, detail, ...help }: RuleViolation): ProgressEvent {
   return toFailedEvent({
     message,
-    detail: detail?.hint ? detail : { kind: 'invalid-request', path, hint },
+    detail: detail?.hint ? detail : { kind: 'invalid-request', path, ...toHelp(help) },
   });
 }
 

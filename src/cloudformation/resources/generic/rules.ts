@@ -15,6 +15,7 @@ import {
   type JsonObject,
   type JsonValue,
   type Path,
+  toHelp,
 } from '../../../base/common/index.ts';
 import type {
   DeletionProtection,
@@ -45,8 +46,8 @@ export function rejectIf(
 /** Marks errors about something that AWS no longer offers for new resources. */
 export function markRetired(violations: readonly RuleViolation[]): readonly RuleViolation[] {
   return violations.map((violation) => {
-    const { path, hint } = violation;
-    return { ...violation, detail: { kind: 'invalid-request', path, hint, isCreationOnly: true } };
+    const request = { kind: 'invalid-request', path: violation.path, ...toHelp(violation) };
+    return { ...violation, detail: { ...request, isCreationOnly: true } };
   });
 }
 

@@ -6,6 +6,7 @@ import {
   type JsonObject,
   quoteShellWord,
   toEnvironmentKey,
+  toHelp,
   UserError,
 } from '../../../base/common/index.ts';
 import { join, readdirSync, readFileSync } from '../../../base/host/index.ts';
@@ -238,7 +239,7 @@ function compileSource(
       `Run "overcast-cfn validate ${quoteShellWord(template.file)}" for details.`;
     throw (
       compiled.preflightError ??
-      new UserError('ValidationError', compiled.preflightFailure, { hint })
+      new UserError('ValidationError', compiled.preflightFailure, toHelp(hint))
     );
   } catch (error) {
     if (!(error instanceof UserError) || error.detail?.kind !== 'missing-parameters') throw error;

@@ -1,7 +1,8 @@
 import {
+  askAboutName,
   assert,
   formatChoices,
-  formatMeantName,
+  type Hint,
   type JsonValue,
   STACK_TYPE,
   toPointer,
@@ -65,11 +66,11 @@ function checkAttribute(logicalId: string, attribute: string, at: LinkedPath, sc
 }
 
 /** Many attributes are prefixed with the resource type, such as `QueueUrl` rather than `Url`. */
-function formatAttributeHint(name: string, attributes: readonly string[]): string {
+function formatAttributeHint(name: string, attributes: readonly string[]): Hint {
   const longer = attributes.find((attribute) =>
     attribute.toLowerCase().endsWith(name.toLowerCase()),
   );
-  if (longer !== undefined) return formatMeantName(longer);
+  if (longer !== undefined) return askAboutName(longer);
   return didYouMean(name, attributes, `Valid attributes are ${formatChoices(name, attributes)}.`);
 }
 

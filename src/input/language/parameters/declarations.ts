@@ -1,5 +1,6 @@
 import {
   getMember,
+  type Hint,
   type JsonObject,
   type JsonValue,
   type UserError,
@@ -196,7 +197,7 @@ function toDeclarationError(
   template: Template,
   message: string,
   at: LinkedPath,
-  hint: string,
+  hint: Hint,
 ): UserError {
   return toErrorAtSpan(template.locate(flattenPath(at)), message, hint);
 }

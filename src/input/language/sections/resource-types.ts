@@ -1,4 +1,4 @@
-import { formatMeantName } from '../../../base/common/index.ts';
+import { askAboutName, type Hint } from '../../../base/common/index.ts';
 import type { Template } from '../../template/index.ts';
 import type { TemplateErrors } from '../collect-errors.ts';
 import type { TemplateLookups } from '../compile-types.ts';
@@ -30,7 +30,7 @@ export function validateResourceTypes(
   });
 }
 
-function formatTypeHint(type: string, lookups: TypeLookups): string {
+function formatTypeHint(type: string, lookups: TypeLookups): Hint {
   if (PARAMETER_TYPE.test(type)) {
     return `${type} is a parameter type. Move the declaration from Resources to Parameters.`;
   }
@@ -40,5 +40,5 @@ function formatTypeHint(type: string, lookups: TypeLookups): string {
   const suggestion = lookups.suggestType(type);
   return suggestion === undefined
     ? 'Check the spelling of the resource type. Its format is Organization::Service::Resource.'
-    : formatMeantName(suggestion);
+    : askAboutName(suggestion);
 }

@@ -1,5 +1,6 @@
 import {
-  formatMeantName,
+  askAboutName,
+  type Hint,
   isObject,
   type JsonObject,
   type JsonValue,
@@ -74,12 +75,12 @@ function readName(template: Template, item: JsonValue, at: LinkedPath): string {
 export const GET_PROCESSED_HINT =
   'To download it from a stack or change set, run `aws cloudformation get-template --template-stage Processed`.';
 
-function formatUnsupportedHint(name: string): string {
+function formatUnsupportedHint(name: string): Hint {
   if (name === 'AWS::ServiceCatalog') {
     return 'Replace each `(CloudFormation rule servicecatalog:…)` with its value and remove the transform.';
   }
   const suggestion = name.startsWith('AWS::') ? suggestName(name, EXPANDED_TRANSFORMS) : undefined;
-  if (suggestion !== undefined) return formatMeantName(suggestion);
+  if (suggestion !== undefined) return askAboutName(suggestion);
   const cause = name.startsWith('AWS::')
     ? ''
     : 'The macro is a Lambda function in your AWS account. ';

@@ -1,4 +1,4 @@
-import type { UserError } from '../../../base/common/index.ts';
+import type { Hint, UserError } from '../../../base/common/index.ts';
 import type { Template } from '../../template/index.ts';
 import { toTemplateError } from '../errors.ts';
 import type { LinkedPath } from '../linked-path.ts';
@@ -8,7 +8,7 @@ export function createTransformError(
   name: string,
   { template, at }: { readonly template: Template; readonly at: LinkedPath },
   message: string,
-  hint: string,
+  hint: Hint,
 ): UserError {
   return toTemplateError(template, `Transform ${name} failed with: ${message}`, at, hint);
 }

@@ -5,7 +5,7 @@ import {
   findContainerDefinition,
   type ServiceFailureCause,
 } from '../../../analysis/diagnosis/ecs/service-snapshot.ts';
-import { filterObjects, findErrorLines } from '../../../base/common/index.ts';
+import { filterObjects, findErrorLines, toHelp } from '../../../base/common/index.ts';
 import {
   findOutputCause,
   NO_TEMPORARY_DIRECTORY,
@@ -44,7 +44,7 @@ export function explainExit(
     };
   }
   const explainHost = (host: string) => ({
-    hint: getUnknownHostHint(service, host),
+    ...toHelp(getUnknownHostHint(service, host)),
     unknownHost: host,
   });
   const misspelled = service.hostNames?.unknown.find(

@@ -2,6 +2,7 @@ import type { LintResource } from '../../../analysis/lint/check-resources.ts';
 import { toPropertyPath } from '../../../analysis/lint/problems.ts';
 import type { LintProblem } from '../../../analysis/lint/rule.ts';
 import type { JsonObject } from '../../../base/common/index.ts';
+import { joinHelp } from '../../../base/common/index.ts';
 import type { FindingCode } from '../../../base/findings/index.ts';
 import {
   parseMissingKey,
@@ -60,7 +61,10 @@ export function toSchemaProblem(
     path: missing === undefined ? path : [...path, missing],
     ...(violation.keyword === 'additionalProperties' && { key: violation.keyword }),
     title: `${logicalId} (${type})${pointer === '' ? '' : `, ${pointer}`}: ${summarizeViolation(violation) ?? problem}`,
-    hint: `${isUnconfirmed ? caveat : ''}${suggestCorrection(violation, schemas, properties, facts)}`,
+    ...joinHelp(
+      isUnconfirmed ? caveat.trimEnd() : undefined,
+      suggestCorrection(violation, schemas, properties, facts),
+    ),
   };
 }
 

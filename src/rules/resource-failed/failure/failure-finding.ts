@@ -10,8 +10,10 @@ import { findQuotedProperty } from '../../../analysis/diagnosis/stack/quoted-val
 import {
   type EpochMs,
   extractName,
+  type Hint,
   type LogicalId,
   type SourceSpan,
+  toHelp,
 } from '../../../base/common/index.ts';
 import { type FailureCause, isFailureKind, type ServiceView } from '../../../base/events/index.ts';
 import type { FindingCode, FindingEvidence, RawFinding } from '../../../base/findings/index.ts';
@@ -43,7 +45,9 @@ export function createFailureFinding(context: DiagnosisContext, event: FailureEv
     logicalId,
     message: summarizeReason(cause.reason),
     title: formatTitle(event),
-    ...(hint === undefined ? getFallbackAdvice(code, cause, findStartError(service)) : { hint }),
+    ...(hint === undefined
+      ? getFallbackAdvice(code, cause, findStartError(service))
+      : toHelp(hint)),
     where:
       owner === null
         ? null
@@ -140,12 +144,13 @@ const OWN_RESOURCE =
   "An update that replaces a resource creates the new one first. Unless it changes the name or identifier, what exists is the stack's own live resource, so do not delete it.";
 const KEEP_DATA = 'A replacement starts without the old data, so undo the change if you need that.';
 
-function getHint(event: FailureEvent): string | undefined {
+function getHint(event: FailureEvent): Hint | undefined {
   const { detail, reason } = event.cause;
   if (isFailureKind(detail, 'name-conflict')) return getNameConflictHint(event);
   if (!detail && event.status === 'UPDATE_FAILED' && /\balready exists\b/.test(reason))
     return `${OWN_RESOURCE} Otherwise, find out what owns the existing one.`;
-  if (!isFailureKind(detail, 'export-update-blocked', 'export-delete-blocked')) return detail?.hint;
+  if (!isFailureKind(detail, 'export-update-blocked', 'export-delete-blocked'))
+    return detail?.hint && { hint: detail.hint, meant: detail.meant };
   const importers = detail?.values?.['importers']?.replace(/\.$/, '') ?? '';
   return `An export cannot change while it is imported. First deploy ${importers} without the import, keeping the export as it is (in the CDK, use exportValue). Then change the export.`;
 }

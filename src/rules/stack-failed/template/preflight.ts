@@ -1,5 +1,6 @@
 import type { LintRule } from '../../../analysis/lint/rule.ts';
 import type { Path } from '../../../base/common/index.ts';
+import { joinHelp, toHelp } from '../../../base/common/index.ts';
 
 /** Some errors fail the stack after AWS accepts the request, but before any resource is created. */
 export const preflightRule: LintRule = {
@@ -17,19 +18,23 @@ export const preflightRule: LintRule = {
     preflightSpan,
   }) {
     if (error !== undefined) {
-      return [error, ...error.others].map(({ message, hint, span }) => ({
+      return [error, ...error.others].map(({ message, span, ...help }) => ({
         message,
         title: message,
-        hint,
+        ...toHelp(help),
         span,
       }));
     }
     if (reason === undefined) return [];
     const advice = preflightHint ?? 'Correct the name, or create the missing dependency first.';
-    const hint = `AWS accepts the request, then fails the stack before creating any resource. ${advice}`;
-    if (preflightSpan !== undefined)
-      return [{ span: preflightSpan, message: reason, title: reason, hint }];
-    return [{ path: parsePath(reason) ?? preflightPath, message: reason, title: reason, hint }];
+    const help = joinHelp(
+      'AWS accepts the request, then fails the stack before creating any resource.',
+      advice,
+    );
+    const place = preflightSpan
+      ? { span: preflightSpan }
+      : { path: parsePath(reason) ?? preflightPath };
+    return [{ ...place, message: reason, title: reason, ...help }];
   },
 };
 

@@ -1,6 +1,6 @@
 // Finds the words that a change misspells.
 
-import { readMeantName } from '../../../../base/common/index.ts';
+import { findSpelling } from '../../../../base/findings/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
 import { type Correction, findCorrection } from '../../../../deploy/fixes/spelling.ts';
 import { readTemplate } from '../../../../deploy/project/public-lines.ts';
@@ -23,7 +23,7 @@ export function findMisspelledWord(
     ({ path }) => resolve(head.directory, path) === resolve(finding.where?.file ?? ''),
   );
   const [first] = own;
-  if (first === undefined || readMeantName(finding) === undefined) return undefined;
+  if (first === undefined || findSpelling(finding) === undefined) return undefined;
   const { path, text } = first;
   const template = readTemplate(text, path);
   const word = template && findCorrection(finding, template);

@@ -1,5 +1,6 @@
 import {
   getOwnMember,
+  type Hint,
   isObject,
   type JsonObject,
   type JsonValue,
@@ -69,16 +70,16 @@ export interface SamNode {
 /** A reason for which the transform rejects a template. */
 export class SamError extends Error {
   readonly at: LinkedPath;
-  readonly hint: string;
+  readonly hint: Hint;
 
-  constructor(message: string, at: LinkedPath, hint: string) {
+  constructor(message: string, at: LinkedPath, hint: Hint) {
     super(message);
     this.at = at;
     this.hint = hint;
   }
 }
 
-export function reject(node: SamNode, property: string, message: string, hint: string): never {
+export function reject(node: SamNode, property: string, message: string, hint: Hint): never {
   throw new SamError(`${node.errorPrefix} ${message}`, locateProperty(node, property), hint);
 }
 

@@ -1,5 +1,6 @@
 import {
   getOwnMember,
+  type Hint,
   isObject,
   type JsonObject,
   type JsonValue,
@@ -15,7 +16,7 @@ import { isIntrinsic, type Optional, toText } from './values.ts';
 
 export function validateGlobals(section: Optional): void {
   if (section === undefined) return;
-  const fail = (message: string, hint: string, ...path: readonly string[]) =>
+  const fail = (message: string, hint: Hint, ...path: readonly string[]) =>
     new SamError(
       `'Globals' section is invalid. ${message}`,
       descend(undefined, 'Globals', ...path),

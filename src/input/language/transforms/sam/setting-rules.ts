@@ -1,4 +1,4 @@
-import { getOwnMember, toObject } from '../../../../base/common/index.ts';
+import { getOwnMember, type Hint, toObject } from '../../../../base/common/index.ts';
 import { didYouMean } from '../../errors.ts';
 import { reject, type SamNode } from './expansion.ts';
 import { isSet, type Optional, toText } from './values.ts';
@@ -26,7 +26,7 @@ export function validateTenancy(node: SamNode): void {
 }
 
 /** Returns a hint if a literal authorizer name is not among the API's authorizers. */
-function findUndefinedAuthorizer(api: SamNode, name: Optional): string | undefined {
+function findUndefinedAuthorizer(api: SamNode, name: Optional): Hint | undefined {
   const authorizers = toObject(toObject(api.properties['Auth'])['Authorizers']);
   if (typeof name !== 'string' || /^(NONE|AWS_IAM|)$/.test(name) || getOwnMember(authorizers, name))
     return undefined;
