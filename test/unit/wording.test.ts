@@ -10,6 +10,7 @@ const READS = [
   new RegExp(
     String.raw`\b${TEXT}\??\.(includes|startsWith|endsWith|match|matchAll|search|split)\(`,
   ),
+  new RegExp(String.raw`\b${TEXT}( \?\? '')?\)?\??\.(toLowerCase\(\)\.includes|matchAll)\(`),
   new RegExp(String.raw`\.(test|exec|includes)\(([\w?]+\.)*${TEXT}\b`),
   new RegExp(String.raw`(?<!typeof \S*)\b${TEXT} [!=]== ['"\x60](?!['"\x60])`),
   // Two messages are compared, or one is part of a key.
@@ -22,20 +23,16 @@ const READS = [
 const EXCEPTIONS: Record<string, string> = {
   'rules/task-lacks/failure/preconditions.ts': 'merges duplicates',
   'analysis/evidence/cli-table.ts': 'the title of a table that the AWS CLI prints',
-  'base/common/meant-name.ts': 'reads the sentence that it writes',
+  'base/findings/texts.ts': "the catalog's kind of title",
   'cdk/violations.ts': 'adds a remark to a hint that names an option',
   'cli/lsp/code-actions.ts': 'drops duplicates',
-  'cli/lsp/last-edit.ts': 'omits the findings that the previous run has word for word',
   'cli/run-stacks.ts': "CloudFormation's message",
   'deploy/pipeline/failure-locations.ts': "the catalog's kind of title",
   'deploy/prediction/late-check-failures.ts': 'the stop reasons of ECS',
   'features/check/conclude/merge-reports.ts': 'drops duplicates',
   'features/check/explain/causes/add-causes.ts': 'duplicates share a search',
-  'features/explain/files/named-faults.ts': 'takes the files and ports that a title names',
-  'features/explain/last-clauses.ts': 'omits text that the finding already states',
   'features/explain/observed-losses.ts': 'merges duplicates',
   'features/explain/trail-evidence.ts': 'the notes in saved evidence',
-  'features/stacks/run-plans.ts': "CloudFormation's message",
   'input/language/placeholders/alternatives.ts': "a parameter's name",
   'input/language/placeholders/ids.ts': "a parameter's name",
   'output/render/brief/findings.ts': 'omits text that is already printed',
@@ -57,12 +54,19 @@ test('no decision depends on the words of a title, a hint or a summary', () => {
     [],
     'Give the finding a field, and test that instead',
   );
+  assert.deepEqual(
+    Object.keys(EXCEPTIONS).filter((name) => !readers.includes(name)),
+    [],
+    'Remove the exception',
+  );
 });
 
 test('each way to search such a text is recognized', () => {
   const lines = [
     "hint?.includes('a')",
     '/a/.test(one.title)',
+    "(fault.hint ?? '').matchAll(A)",
+    'fault.hint?.toLowerCase().includes(a)',
     "title === 'a'",
     'fix?.reason.split(A)',
     'one.title === other.title',

@@ -73,6 +73,7 @@ export function toCauseFinding(context: DiagnosisContext, cause: ServiceFailureC
     where: locateResource(context.findSource(resource.logicalId), resource.logicalId, path),
     evidence: because === undefined ? [] : [{ source: 'inference', atMs: null, text: because }],
     ...(hint === undefined ? {} : toHelp({ hint, meant: cause.meant })),
+    ...(cause.symptom && { symptom: cause.symptom }),
     ...(remedies === undefined ? {} : { remedies }),
     ...(key === undefined ? {} : { key }),
     ...(relation === undefined ? {} : { relation }),

@@ -1,6 +1,11 @@
 /** Finds what a pasted text states outside the events, stop reasons and status reasons of AWS. */
 
-import { findErrorLines, findFinalError, maskOutput } from '../../base/common/index.ts';
+import {
+  findErrorLines,
+  findFinalError,
+  maskOutput,
+  type Symptom,
+} from '../../base/common/index.ts';
 import {
   type CauseMessage,
   DEPLOYMENT_ERRORS,
@@ -20,6 +25,7 @@ import type { RestoredLine } from './paste-wraps.ts';
 export interface StatedCause extends Required<Pick<CauseMessage, 'code' | 'title' | 'hint'>> {
   /** The words of the text, with secrets masked. */
   readonly quote: string;
+  readonly symptom?: Symptom | undefined;
   /** Set if it is also read as an event or a task, so that later ones can show a recovery. */
   readonly isRecorded?: boolean;
 }

@@ -99,7 +99,7 @@ function findLaunchError(events: ObservedService['events']): StartErrorText | un
 type StartErrorParser = (
   reason: StartErrorText,
   resources: ServiceResources,
-) => Pick<PreconditionFailure, 'text' | 'hint' | 'at' | 'grants' | 'distrusts'>;
+) => Pick<PreconditionFailure, 'text' | 'hint' | 'at' | 'grants' | 'distrusts' | 'action'>;
 
 const PARSERS: { readonly [Of in StartErrorKind]: StartErrorParser } = {
   permission({ text }, { definition }) {
@@ -193,10 +193,16 @@ function explainDenial(
     const change = lacking
       ? `Allow ${action} in the ${lacking}`
       : `Exempt the role from the Deny statement in the ${denying}`;
-    return { text: denial, hint: `${change}. Another Allow on the role has no effect.`, at };
+    return {
+      text: denial,
+      hint: `${change}. Another Allow on the role has no effect.`,
+      at,
+      action,
+    };
   }
   const managedPolicy = findManagedPolicy(action);
   return {
+    action,
     text: denial,
     hint: `The task needs this permission to start. Grant ${action} to the role${definition === undefined ? '' : ' in ExecutionRoleArn'}${managedPolicy === null ? '' : `, or attach ${extractName(EXECUTION_POLICY)}`}.`,
     at,

@@ -169,6 +169,7 @@ export function toInferredProblem(fault: InferredFault, container: Path): LintPr
   const { title, hint, evidence, property } = fault;
   return {
     ...(fault.key !== undefined && { key: fault.key }),
+    ...(fault.symptom && { symptom: fault.symptom }),
     ...toFaultData(fault),
     ...(fault.hasDockerfile && { harm: 'image' }),
     ...(fault.hasDockerfile &&

@@ -51,6 +51,7 @@ export interface LintProblem
       | 'key'
       | 'message'
       | 'meant'
+      | 'symptom'
       | 'relation'
       | 'harm'
       | 'awaited'

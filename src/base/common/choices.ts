@@ -1,3 +1,4 @@
+import { askAboutName, type Help } from './help.ts';
 import { computeEditDistance, MAX_NAME_LENGTH, suggestName } from './user-error.ts';
 
 const MAX_CHOICES = 8;
@@ -33,15 +34,12 @@ export function suggestChoices(
   label: string,
   name: string,
   candidates: readonly string[],
-): string {
+): Help {
   const closest = suggestName(name, candidates);
-  if (closest === undefined) return appendChoices(instruction, label, name, candidates);
-  return appendChoices(
-    `Did you mean "${closest}"?`,
-    label,
-    name,
-    candidates.length > 1 ? candidates : [],
-  );
+  if (closest === undefined) return { hint: appendChoices(instruction, label, name, candidates) };
+  const question = askAboutName(closest);
+  const others = candidates.length > 1 ? candidates : [];
+  return { ...question, hint: appendChoices(question.hint, label, name, others) };
 }
 
 /**

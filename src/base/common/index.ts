@@ -235,6 +235,7 @@ export type { SourceSpan } from './source-span.ts';
 export { listDefiniteCodes, matchesStatusCode } from './status-codes.ts';
 export { flattenText, joinParts, splitIntoParts } from './string-parts.ts';
 export { escapeSub, parseSub, parseSubArgument } from './sub-parser.ts';
+export type { Symptom } from './symptom.ts';
 export {
   createTemporaryDirectory,
   createTemporaryDirectoryError,

@@ -222,6 +222,10 @@ export interface PreconditionFailure {
   readonly use?: string;
   /** Permissions that the role lacks. */
   readonly grants?: readonly MissingGrant[];
+  /** The denied action, if the reason can lack it. */
+  readonly action?: string;
+  /** The port that the load balancer cannot reach. */
+  readonly port?: number;
 }
 
 /** A template property of the resource with this type and physical ID. */

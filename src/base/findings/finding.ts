@@ -7,6 +7,7 @@ import type {
   Origin,
   Path,
   SourceSpan,
+  Symptom,
 } from '../common/index.ts';
 import type { FailureCause } from '../events/index.ts';
 import type { CdkChange, Fix, SuggestedFix } from './fix.ts';
@@ -99,6 +100,8 @@ export interface FindingDescription {
   readonly hint?: string;
   /** @internal The name that the hint asks about. */
   readonly meant?: string | undefined;
+  /** @internal */
+  readonly symptom?: Symptom | undefined;
   /** The AWS CLI command that frees a stack on AWS. It is also a line of `hint`. */
   readonly command?: string;
   readonly fix?: Fix;

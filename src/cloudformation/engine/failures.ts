@@ -5,6 +5,7 @@ import {
   type FailureDetail,
   type FailureFormat,
   type FailureParser,
+  type Hint,
   toHelp,
   UserError,
 } from '../../base/common/index.ts';
@@ -20,9 +21,12 @@ export class ResolutionError extends UserError {
   readonly failure: DetailedFailure;
 
   /** @param hint - applies unless the failure has its own */
-  constructor({ message, detail }: EngineFailure, hint: string) {
-    super('ValidationError', message, { hint });
-    this.failure = { message, detail: { kind: 'unresolved-reference', hint, ...detail } };
+  constructor({ message, detail }: EngineFailure, hint: Hint) {
+    super('ValidationError', message, toHelp(hint));
+    this.failure = {
+      message,
+      detail: { kind: 'unresolved-reference', ...toHelp(hint), ...detail },
+    };
   }
 }
 

@@ -69,7 +69,7 @@ export function createLateReferences(stack: Stack, registry: Registry): Referenc
           Object.keys(outputs),
         );
         const summary = `Nested stack ${logicalId} has no output ${name}`;
-        throw new ResolutionError(withDetail(missing, { summary, hint }), hint);
+        throw new ResolutionError(withDetail(missing, { summary, ...hint }), hint);
       }
       if (isCustomType(type)) {
         const instruction = `Return ${attribute} in the Data of the function's response, or correct the attribute.`;

@@ -196,7 +196,7 @@ function refuseMissingKey(
   const instruction = 'Correct the key in the reference, or add it to the secret first.';
   const failure = withDetail(ENGINE_FAILURES.secretKeyMissing.create(), {
     summary: `Secret ${secretId} has no key ${key}`,
-    hint: suggestChoices(instruction, 'Keys of the secret', key, keys),
+    ...suggestChoices(instruction, 'Keys of the secret', key, keys),
   });
   return { type: 'refused', ...failure };
 }

@@ -91,6 +91,7 @@ export function addStatedCause(
     code,
     title,
     hint,
+    ...(found.symptom && { symptom: found.symptom }),
     severity: isSuccess ? 'warning' : 'error',
     stackName: symptom?.stackName ?? stackName,
     logicalId: symptom?.logicalId ?? null,
@@ -117,6 +118,7 @@ function describeCrash(
       symptom?.code === 'CONTAINER-EXITED'
         ? symptom.title
         : `The container exits after this error: ${quote}`,
+    symptom: symptom?.code === 'CONTAINER-EXITED' ? symptom.symptom : undefined,
     hint: 'Correct what the output names, and deploy again.',
     quote,
   };
@@ -178,7 +180,9 @@ function explainHealthChecks(symptom: Finding, output: readonly string[]): State
       "Set the target group's HealthCheckPath to a path that returns 200, or make the application answer this one with 200.";
     // Many target groups accept a redirect, so it counts only for a target that is unhealthy.
     const failing = symptom.code === code ? /^[34]/ : /^4/;
-    return failing.test(request.status) ? { code, title, hint, quote: request.line } : undefined;
+    return failing.test(request.status)
+      ? { code, title, hint, quote: request.line, symptom: { answer: request.status } }
+      : undefined;
   }
   const addresses = symptom.code === code ? listListenAddresses(output) : [];
   const isFixed = Number(port) < FIRST_DYNAMIC_PORT;
@@ -186,6 +190,7 @@ function explainHealthChecks(symptom: Finding, output: readonly string[]): State
   if (checked[0] && checked.every(({ isLoopback }) => isLoopback))
     return {
       code,
+      symptom: { port: checked[0].port },
       title: `The server listens on port ${checked[0].port} only on localhost`,
       hint: 'The health checks cannot reach it, so ECS replaces every task. Bind the application to 0.0.0.0, typically with a --host option or a HOST variable.',
       quote: checked[0].line,
@@ -195,6 +200,7 @@ function explainHealthChecks(symptom: Finding, output: readonly string[]): State
   return (
     open && {
       code,
+      symptom: { port: open.port },
       title: `The server listens on port ${open.port}, but the load balancer checks port ${port}`,
       hint: `Unless a proxy or a host port forwards port ${port} to it, set ContainerPort to ${open.port} in the task definition and the service, and allow that port in the security group.`,
       quote: open.line,

@@ -280,8 +280,8 @@ function addSkippedErrors(
 /** CloudFormation rejects such a template before it validates any resource. */
 function hasUnresolvedName({ findings }: StackReport): boolean {
   return findings.some(
-    ({ code, title }) =>
-      code === 'TEMPLATE-REFUSED' && title.includes('Unresolved resource dependencies'),
+    ({ code, message }) =>
+      code === 'TEMPLATE-REFUSED' && message?.includes('Unresolved resource dependencies'),
   );
 }
 

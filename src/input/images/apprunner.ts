@@ -154,6 +154,7 @@ export function describeWrongPort(
   const isDefault = getAtPath(properties, APP_RUNNER_PATHS.port) === undefined;
   return {
     key: `${port} ${openPort}`,
+    symptom: { port },
     title: `${name} receives traffic on ${isDefault ? 'the default ' : ''}port ${port}, but its container ${isProven ? 'listens' : 'appears to listen'} on ${openPort}`,
     hint: `App Runner's health checks fail if nothing listens on port ${port}. ${isProven ? '' : 'The port is only inferred, so check the application first. '}Set ImageConfiguration.Port to ${openPort}, or make the application listen on the port in the PORT variable.`,
     property: APP_RUNNER_PATHS.port,

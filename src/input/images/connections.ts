@@ -80,6 +80,7 @@ export function findTargetFault(
   return {
     isProven,
     key: `${port} ${open.join(' ')}`,
+    symptom: { port },
     title: `Container ${container.name} receives traffic on port ${port}, but ${isProven ? 'listens' : 'appears to listen'} on ${open.join(' and ')}`,
     evidence,
     hint: `The load balancer marks the target unhealthy if nothing listens on that port. ${doubt} the container port to ${open.join(' or ')} (containerPort in the CDK, default 80), or make the application listen on ${port}.`,
@@ -106,6 +107,7 @@ function findLoopbackFault(
   return {
     isProven: loopback.basis === 'proven' && ports?.basis === 'proven',
     key: `${port}`,
+    symptom: { port },
     title: `Container ${name} listens on port ${port} only on ${loopback.value}`,
     evidence: loopback.evidence,
     hint: 'A load balancer cannot reach a loopback address, so it marks the target unhealthy. Bind the application to 0.0.0.0.',

@@ -4,6 +4,7 @@ import {
   type JsonObject,
   type JsonValue,
   type Path,
+  type Symptom,
 } from '../../base/common/index.ts';
 import type { ImageProfile } from './profile.ts';
 import { UNKNOWN, type VariableLookup } from './shell.ts';
@@ -39,6 +40,7 @@ export interface ProfiledContainer extends ContainerSpec {
 export interface InferredFault {
   readonly isProven: boolean;
   readonly title: string;
+  readonly symptom?: Symptom;
   /** What is wrong, if that is not the value of `property`. */
   readonly key?: string;
   /** One sentence that names the input from which the fault follows. */

@@ -173,6 +173,7 @@ function checkPort(
     kind: 'port',
     isProven,
     key: `${port} ${open.join(' ')}`,
+    symptom: { port },
     title: `The health check of container ${name} connects to port ${port}, but the container ${isProven ? 'listens' : 'appears to listen'} on ${open.join(' and ')}`,
     evidence,
     hint: `ECS replaces every task if nothing listens on that port. ${listener.ports?.isFromExpose ? `EXPOSE may be out of date. Unless the application listens on ${port}, point` : 'Point'} the check at port ${open.join(' or ')}.`,

@@ -74,7 +74,7 @@ export function reportPreflightFailure(
   { template, report }: { readonly template: Template; readonly report: CompileReport },
   message: string,
   at: LinkedPath,
-  hint: string,
+  hint: Hint,
 ): void {
   if (report.preflightFailure !== undefined) return;
   report.preflightFailure = message;

@@ -51,6 +51,7 @@ export function toFindingResult(finding: Finding): FindingResult {
     ...(finding.locatedIn !== undefined && { locatedIn: finding.locatedIn }),
     ...(hint !== undefined && { hint }),
     ...(finding.meant !== undefined && { meant: finding.meant }),
+    ...(finding.symptom && { symptom: finding.symptom }),
     ...(networkPath && { networkPath }),
     ...(finding.blockedBy !== undefined && { blockedBy: finding.blockedBy }),
     ...(fix && { fix }),
@@ -74,6 +75,7 @@ export function omitFaults(finding: FindingResult): FindingResult {
     [ATTACHMENT]: _faults,
     awaited,
     meant,
+    symptom,
     repeats,
     ...rest
   }: FindingResult & { [ATTACHMENT]?: unknown } = finding;
@@ -87,6 +89,8 @@ export function fromFindingResult(finding: FindingResult): Finding {
   const path = steps.map((step, index) => (index > 1 && /^\d+$/.test(step) ? Number(step) : step));
   return {
     ...stored,
+    ...(finding.meant !== undefined && { meant: finding.meant }),
+    ...(finding.symptom && { symptom: finding.symptom }),
     where: where && { ...where, path },
     evidence: evidence.map(({ at, ...item }) => ({
       ...item,

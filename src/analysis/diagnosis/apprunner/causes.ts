@@ -60,7 +60,8 @@ export function findAppRunnerCause(snapshot: AppRunnerSnapshot): ServiceFailureC
         adviseOnOutput(logTail, true) ??
         `${EXIT_CODE_MEANINGS[exitCode ?? -1] ?? ''} Check the container's last log lines, then correct its image, StartCommand or RuntimeEnvironmentVariables.`);
   const title = `The container of ${service.logicalId} stops with exit code ${exitCode}`;
-  return toServiceCause(service, code, { title, hint: hint.trim(), property });
+  const cause = toServiceCause(service, code, { title, hint: hint.trim(), property });
+  return { ...cause, symptom: { exitCode } };
 }
 
 function diagnoseWrongPlatform(
@@ -118,6 +119,7 @@ function diagnoseOutOfMemory({ service, behavior }: AppRunnerSnapshot): ServiceF
   });
   return {
     code: 'OUT-OF-MEMORY',
+    symptom: { exitCode: 137 },
     title: `The container of ${service.logicalId} exceeds its memory limit of ${limit} GB (${limit * 1024} MiB, exit code 137)`,
     resource: service,
     path: [INSTANCE, 'Memory'],

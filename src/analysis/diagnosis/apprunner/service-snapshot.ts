@@ -40,6 +40,7 @@ export function toServiceCause(
       ? [addCaveat(createPropertyFix(service, path, fix.value, fix.summary), caveat)]
       : [],
     ...(fault.key !== undefined && { key: fault.key }),
+    ...(fault.symptom && { symptom: fault.symptom }),
     ...toFaultData(fault),
   };
 }

@@ -63,6 +63,7 @@ export function toInferredCause(
     because: evidence,
     remedies,
     ...(fault.key !== undefined && { key: fault.key }),
+    ...(fault.symptom && { symptom: fault.symptom }),
     ...toFaultData(fault),
   };
 }

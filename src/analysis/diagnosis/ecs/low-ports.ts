@@ -49,6 +49,7 @@ export function addLowPortCause(
     }
     return {
       code: cause.code,
+      symptom: { ...cause.symptom, port },
       title: `${cause.title}: ${isExit ? 'it' : `container ${name}`} is not allowed to listen on port ${port}`,
       ...locateContainer(service, name),
       hint: `Unlike with "docker run", only root can listen on a port below 1024 on Fargate or in host mode. ${fix}`,

@@ -4,6 +4,7 @@ import {
   type LogicalId,
   listContainerDefinitions,
   type Path,
+  type Symptom,
   type TaskId,
 } from '../../../base/common/index.ts';
 import type {
@@ -75,6 +76,7 @@ export interface ServiceFailureCause extends Pick<Finding, 'key' | 'relation'> {
   readonly path: Path;
   readonly hint?: string;
   readonly meant?: string | undefined;
+  readonly symptom?: Symptom | undefined;
   /** The host name that `hint` already explains. */
   readonly unknownHost?: string;
   /** One sentence of supporting evidence. */

@@ -216,6 +216,7 @@ function describeBlockedRoute(
   const [first, last] = isDynamic ? DYNAMIC_PORTS : ([port, port] as const);
   const fixed = isKnown ? `port ${port}` : 'their port';
   const ports = isDynamic ? `ports ${first} to ${last}` : fixed;
+  const known = isKnown && !isDynamic && { port };
   const at = resource === null ? null : { ...resource, path: property === null ? [] : [property] };
   const reason = stoppedReason.failedTargetChecks(group);
   if (loadBalancer === LATTICE) {
@@ -226,6 +227,7 @@ function describeBlockedRoute(
       {
         kind: 'network',
         container: null,
+        ...known,
         title,
         text: `${title}: ${cause}`,
         hint,
@@ -257,6 +259,7 @@ function describeBlockedRoute(
       container: null,
       hint,
       reason,
+      ...known,
       title: `The load balancer cannot reach the tasks on ${ports}`,
       text: `The load balancer ${loadBalancer === EXTERNAL_LOAD_BALANCER ? `for ${group}` : loadBalancer} cannot reach the tasks on ${ports}: ${cause.replace(`${DYNAMIC_PORT}`, `${first} to ${last}`)}`,
       at,

@@ -44,7 +44,7 @@ export function listOwned(
 
 export interface CostWarning
   extends Pick<RawFinding, 'code' | 'title' | 'hint'>,
-    Partial<Pick<RawFinding, 'evidence' | 'severity' | 'key' | 'harm' | 'excuse'>> {
+    Partial<Pick<RawFinding, 'evidence' | 'severity' | 'key' | 'harm' | 'excuse' | 'symptom'>> {
   /** The resource to point to, if it is not the subject. */
   readonly locatedAt?: LogicalId | undefined;
   /** The property to change. */

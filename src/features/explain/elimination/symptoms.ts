@@ -2,10 +2,16 @@
 
 import { openQuestion } from '../../../analysis/diagnosis/index.ts';
 import { parseFailure, quoteFinalError } from '../../../analysis/evidence/index.ts';
-import { findErrorLines } from '../../../base/common/index.ts';
+import { findErrorLines, omitUndefined } from '../../../base/common/index.ts';
 import { isFailureKind } from '../../../base/events/index.ts';
 import type { Finding, FindingCode } from '../../../base/findings/index.ts';
-import { getPolicy, hasTrait, isErrorFinding } from '../../../base/findings/index.ts';
+import {
+  findAwsWords,
+  getPolicy,
+  hasTrait,
+  isErrorFinding,
+  listMentions,
+} from '../../../base/findings/index.ts';
 import {
   findOutputCause,
   omitSurvivedLines,
@@ -104,7 +110,7 @@ function lacksOtherProgram(fault: Finding, line: string): boolean {
     /: (?:line )?\d+: (?:\S*\/)?([\w.-]+): (?:command not found|not found|No such file)/.exec(
       line,
     )?.[1];
-  const own = `${fault.title} ${joinEvidence(fault)} ${listOutput(fault).join(' ')}`;
+  const own = listMentions(fault).join(' ');
   return (
     fault.code === 'PROGRAM-MISSING' && name !== undefined && !own.split(/[^\w.-]+/).includes(name)
   );
@@ -152,8 +158,8 @@ function listOutput({ evidence }: Finding): readonly string[] {
 
 export function readDetails(finding: Finding, messages: readonly string[] = []): Details {
   const code = toSymptomCode(finding);
-  // The title of a closed port comes from the template, also in a finding about the evidence.
-  const text = [...messages, joinEvidence(finding), finding.title].join('\n');
+  const text = [...messages, joinEvidence(finding), findAwsWords(finding)].join('\n');
+  const stated = formatSymptom(finding);
   const omitted = [
     code !== 'TASK-LACKS' && 'missing',
     code !== 'IMAGE-NOT-PULLED' && 'pull',
@@ -161,10 +167,23 @@ export function readDetails(finding: Finding, messages: readonly string[] = []):
   ];
   return Object.fromEntries(
     Object.entries(DETAILS).flatMap(([name, pattern]) => {
-      const value = omitted.includes(name) ? undefined : pattern.exec(text)?.findLast(Boolean);
-      return value === undefined ? [] : [[name, value.toLowerCase()]];
+      const value = pattern.exec(text)?.findLast(Boolean) ?? stated[name as keyof Details];
+      return value === undefined || omitted.includes(name) ? [] : [[name, value.toLowerCase()]];
     }),
   );
+}
+
+/** Gives the details the form that they have in a message. */
+function formatSymptom({ symptom = {} }: Finding): Details {
+  const { port, answer, exitCode, action, jsonKey, missing } = symptom;
+  return omitUndefined({
+    port: /^\d{1,4}$/.exec(`${port}`)?.[0],
+    answer: /^\d{3}/.exec(`${answer}`)?.[0],
+    exitCode: exitCode?.toString(),
+    action,
+    jsonKey,
+    missing,
+  });
 }
 
 function joinEvidence({ evidence }: Finding): string {
@@ -206,7 +225,7 @@ export function compareSymptoms(
   );
   // A role can lack several permissions, of which AWS reports only the first.
   const isMentioned = (value: string): boolean =>
-    fault.hint?.toLowerCase().includes(value) ?? false;
+    listMentions(fault).some((text) => text.toLowerCase().includes(value));
   if (
     pairs.some(
       ([name, value, other]) =>
@@ -275,15 +294,9 @@ export function quotesMessage(text: string, message: string): boolean {
 }
 
 /** Compares a fault for which AWS rejects a request with the reason that it gave. */
-export function compareRejection(
-  { code, title, message, evidence, where }: Finding,
-  reason: string,
-): Support {
-  const predicted = [
-    message ?? [],
-    title.replace(/^\w+ \([\w:]+\)[^:]*: /, ''),
-    evidence.map(({ text }) => text),
-  ].flat();
+export function compareRejection(fault: Finding, reason: string): Support {
+  const { code, evidence, where } = fault;
+  const predicted = [findAwsWords(fault) ?? [], evidence.map(({ text }) => text)].flat();
   // A paste can lack the advice at the end of a message.
   const shortened = predicted.map((text) => text.replace(/\. (See|Please|For more) .*/s, ''));
   if (shortened.some((text) => quotesMessage(reason, text))) return 'confirmed';
@@ -300,8 +313,7 @@ export function predictsMessage(fault: Finding, observed: Finding): boolean {
   const [key, named] = [fault, observed].map((one) => readDetails(one).jsonKey);
   if (key !== named) return false;
   const reported = joinEvidence(observed).toLowerCase();
-  const quoted = [...(fault.hint ?? '').matchAll(/"([^"]+)"/g)].map(([, text = '']) => text);
-  return [fault.message ?? '', ...quoted]
+  return [fault.message ?? '', fault.symptom?.error ?? '']
     .filter((text) => text.split(' ').length >= QUOTED_WORDS_MIN && !SYMPTOM.test(text))
     .some((text) => reported.includes(text.toLowerCase()));
 }

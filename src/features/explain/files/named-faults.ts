@@ -3,12 +3,13 @@
 import { quoteFinalError } from '../../../analysis/evidence/index.ts';
 import { getAtPath, isScalar } from '../../../base/common/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
+import { listMentions } from '../../../base/findings/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { RankedFinding } from '../elimination/candidates.ts';
 import { canPrint } from '../elimination/symptoms.ts';
 
-/** The files, paths, hosts and ports in a title. The name of a stack, service or container is none. */
-const SUBJECT = /[\w-]*[./][\w./-]*\w|(?<=\bport )\d+/g;
+/** A file, a path or a host. The name of a stack, service or container is none. */
+const DOTTED_NAME = /[\w-]*[./][\w./-]*\w/g;
 const NAME_PROPERTY = /Name$|^Family$/;
 
 /** A fatal error outranks the other lines. */
@@ -43,16 +44,19 @@ export function supportByName(
   };
 }
 
-function listSubjects(
-  { title, where }: Finding,
-  body: StackTarget['template']['body'],
-): readonly string[] {
+function listSubjects(fault: Finding, body: StackTarget['template']['body']): readonly string[] {
+  const { where, symptom } = fault;
+  const [subject] = listMentions(fault);
   const value =
     where &&
     !NAME_PROPERTY.test(String(where.path.at(-1))) &&
     (getAtPath(body, where.path) ?? null);
   const own = isScalar(value) && typeof value !== 'boolean' && value ? [String(value)] : [];
-  return [...(title.match(SUBJECT) ?? []), ...own];
+  return [
+    ...(subject.match(DOTTED_NAME) ?? []),
+    ...(symptom?.port ? [`${symptom.port}`] : []),
+    ...own,
+  ];
 }
 
 /** A file has another directory in the image than in the project. */

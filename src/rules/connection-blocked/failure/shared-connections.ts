@@ -38,6 +38,7 @@ export function diagnoseSharedCause(
   const shared = {
     ...finding,
     merged: others.map(diagnose),
+    symptom: { port },
     title: `${name(first.service)} and ${rest} cannot connect to ${name(resource.id)} on port ${port}`,
     evidence: [first, ...others].flatMap((client) =>
       diagnose(client).evidence.map((one) => ({

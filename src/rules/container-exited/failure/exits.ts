@@ -71,6 +71,7 @@ export function diagnoseExits(service: FailedServiceSnapshot): readonly ServiceF
       {
         code: 'CONTAINER-EXITED',
         key: `preStart ${exitCode}`,
+        symptom: { exitCode },
         title: `The preStart of container ${name} fails with exit code ${exitCode}`,
         ...at,
         hint: `Correct what its output names, or the entry at ${container.preStartLine ?? 'overcast-cfn.yml'}.`,
@@ -114,6 +115,7 @@ export function diagnoseExits(service: FailedServiceSnapshot): readonly ServiceF
     {
       code: 'CONTAINER-EXITED',
       key: `${exitCode}`,
+      symptom: { exitCode },
       title: `Container ${name} stops with exit code ${exitCode}${getEndTimeMs(stopped.task) === null ? '' : ` after ${uptime} s`} (${affected})`,
       ...at,
       ...explained,
@@ -186,6 +188,7 @@ function diagnoseShellArguments(
   const member = Array.isArray(Command) && Command.length > 0 ? 'Command' : 'EntryPoint';
   return {
     code: 'ESSENTIAL-ENDED',
+    symptom: { exitCode: 0 },
     title: `Essential container ${String(containerDef.properties['Name'])} stops with exit code 0: ${words[at - 1]} -c runs only ${rest[0]}`,
     resource: containerDef.resource,
     path: [...containerDef.path, member],
@@ -212,6 +215,7 @@ function diagnoseOutOfMemory(
   return {
     code: 'OUT-OF-MEMORY',
     key: 'memory',
+    symptom: { exitCode: 137 },
     title: `Container ${name} exceeds its memory limit${allowed === undefined ? '' : ` of ${allowed}`} (exit code 137, ${affected})`,
     resource: containerDef?.resource ?? service.service,
     path: declared === undefined ? ['Memory'] : [...(containerDef?.path ?? []), 'Memory'],
@@ -256,6 +260,7 @@ function diagnoseCleanExit(
   const summary = `Set Essential to false on container ${name}`;
   return {
     code: 'ESSENTIAL-ENDED',
+    symptom: { exitCode: 0 },
     title: `Essential container ${name} stops with exit code 0 (${affected})`,
     ...at,
     hint: hasEntryPointWithoutCommand(findContainerDefinition(service, name))

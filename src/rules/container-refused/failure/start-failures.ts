@@ -70,6 +70,7 @@ function diagnoseMissingKey(
   const use = index < 0 ? '' : ` for ${secrets[index]?.['Name']}`;
   return {
     code: 'TASK-LACKS',
+    symptom: { jsonKey: key },
     title: `Container ${name} cannot start: its secret${use} has no key ${key} (${affected})`,
     ...locateContainer(service, name, 'Secrets', ...(index < 0 ? [] : [index, 'ValueFrom'])),
     hint: "Correct the key in ValueFrom, or add it to the secret's value.",

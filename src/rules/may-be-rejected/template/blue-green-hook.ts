@@ -5,6 +5,9 @@ import {
   listBlueGreenHooks,
 } from '../../../input/language/index.ts';
 
+const ERROR =
+  'Additional resource diff other than ECS application related resource update is detected';
+
 /** The hook may count these as parts of the application. */
 const APPLICATION_TYPE = /^AWS::(ECS|ElasticLoadBalancingV2|CDK)::/;
 
@@ -38,7 +41,8 @@ export const blueGreenHookRule: LintRule = {
         return {
           path,
           title: `The blue/green deployment of ${trigger.logicalId} cannot share an update with changes to ${ids}`,
-          hint: `The hook fails with "Additional resource diff other than ECS application related resource update is detected". Deploy the change to ${trigger.logicalId} in a separate update.`,
+          symptom: { error: ERROR },
+          hint: `The hook fails with "${ERROR}". Deploy the change to ${trigger.logicalId} in a separate update.`,
         };
       },
     );

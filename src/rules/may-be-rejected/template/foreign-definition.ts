@@ -1,6 +1,8 @@
 import { toPropertyPath } from '../../../analysis/lint/problems.ts';
 import type { LintRule } from '../../../analysis/lint/rule.ts';
 
+const ERROR = 'Invalid Region in ARN';
+
 /** Reports a service that names a task definition of another Region. */
 export const foreignDefinitionRule: LintRule = {
   id: 'ecs/foreign-definition',
@@ -16,7 +18,8 @@ export const foreignDefinitionRule: LintRule = {
       return {
         path: toPropertyPath(logicalId, 'TaskDefinition'),
         title: `${logicalId} is in ${region}, but names a task definition in ${named}`,
-        hint: `ECS answers "Invalid Region in ARN" for a task definition of another Region. Register it in ${region}, or pass --region ${named} if the stack is deployed there.`,
+        symptom: { error: ERROR },
+        hint: `ECS answers "${ERROR}" for a task definition of another Region. Register it in ${region}, or pass --region ${named} if the stack is deployed there.`,
       };
     }),
 };

@@ -2,6 +2,8 @@ import { toPropertyPath } from '../../../analysis/lint/problems.ts';
 import type { LintRule } from '../../../analysis/lint/rule.ts';
 import { getAtPath, toArray } from '../../../base/common/index.ts';
 
+const ERROR = 'The parameter Headers contains Authorization that is not allowed';
+
 const CONFIG = ['OriginRequestPolicyConfig', 'HeadersConfig'] as const;
 
 /**
@@ -28,7 +30,8 @@ export const listedAuthorizationRule: LintRule = {
       return {
         path: toPropertyPath(logicalId, ...CONFIG, 'Headers', index),
         title: `CloudFront can reject ${logicalId}, because it lists the Authorization header`,
-        hint: `Its error is "The parameter Headers contains Authorization that is not allowed".${doubt} Move the header to the cache policy. With caching disabled, use the managed policy AllViewerExceptHostHeader, or AllViewer for an origin that needs the viewer's Host.`,
+        symptom: { error: ERROR },
+        hint: `Its error is "${ERROR}".${doubt} Move the header to the cache policy. With caching disabled, use the managed policy AllViewerExceptHostHeader, or AllViewer for an origin that needs the viewer's Host.`,
       };
     }),
 };

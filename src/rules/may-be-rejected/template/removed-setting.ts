@@ -2,6 +2,8 @@ import { toPropertyPath } from '../../../analysis/lint/problems.ts';
 import type { LintRule } from '../../../analysis/lint/rule.ts';
 import { filterObjects } from '../../../base/common/index.ts';
 
+const ERROR = 'Settings can only be modified, not removed';
+
 /** AWS refused such updates in 2020 and 2022. No later observation is known. */
 export const removedSettingRule: LintRule = {
   id: 'ecs/removed-setting',
@@ -19,6 +21,7 @@ export const removedSettingRule: LintRule = {
       .map(({ logicalId }) => ({
         path: toPropertyPath(logicalId),
         title: `The update removes the ClusterSettings of ${logicalId}`,
-        hint: 'AWS has refused this with "Settings can only be modified, not removed". Keep containerInsights, and set its Value to disabled. In the CDK, set containerInsightsV2 to ContainerInsights.DISABLED.',
+        symptom: { error: ERROR },
+        hint: `AWS has refused this with "${ERROR}". Keep containerInsights, and set its Value to disabled. In the CDK, set containerInsightsV2 to ContainerInsights.DISABLED.`,
       })),
 };

@@ -21,6 +21,7 @@ export function diagnoseTaskMemory(
   const uses = Object.entries(taskMemoryUse).map(([other, size]) => `${other} ${size} MiB`);
   return {
     code: 'OUT-OF-MEMORY',
+    symptom: { exitCode: 137 },
     title: `The containers together exceed the task's memory${isKnown ? ` of ${limit} MiB` : ''}, and ${name} is killed (exit code 137, ${affected})`,
     resource: definition ?? service.service,
     path: definition === undefined ? [] : ['Memory'],

@@ -41,6 +41,7 @@ export function explainUnusedCheckPort(
   return {
     code: 'PORT-NOT-EXPOSED',
     key: `${port}`,
+    symptom: { port },
     title: `${name} checks port ${port}, which no container maps`,
     resource,
     path,

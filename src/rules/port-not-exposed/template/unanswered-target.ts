@@ -64,6 +64,7 @@ function checkHealthPort({
   return {
     path: toPropertyPath(group.logicalId, 'HealthCheckPort'),
     key: `${checkPort}`,
+    symptom: { port: checkPort },
     title: `No container of ${definition.logicalId} maps health check port ${checkPort}`,
     hint: `On AWS, the load balancer marks the target unhealthy if nothing listens on that port. Remove HealthCheckPort to check the traffic port (${port}).`,
   };

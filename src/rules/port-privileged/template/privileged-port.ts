@@ -52,6 +52,7 @@ function checkContainer(
   return {
     path: [...path, ...(index < 0 ? ['Image'] : ['PortMappings', index, 'ContainerPort'])],
     key: `${port}`,
+    symptom: { port },
     title: `Container ${spec.name} runs as user ${user.name}, which cannot listen on port ${port} on Fargate`,
     evidence: [user, low].map(({ evidence }) => ({
       source: 'inference',

@@ -37,6 +37,7 @@ export function watchSpareInstances(ecs: EcsState, listServices: () => readonly 
         return createCostWarning(resource.owner, resource.logicalId, {
           code: 'PORT-TAKEN',
           key: String(port),
+          symptom: { port },
           title: `The rollout of ${resource.logicalId} needs an instance on which host port ${port} is free`,
           hint: `The update hangs if the cluster has no spare instance. ${formatStopBeforeStart({ view: service })}${desiredCount === 1 ? ', which causes downtime in each deployment' : ''}. If the cluster has a spare instance, describe its instances under world.instances in a scenario.`,
           property: ['DeploymentConfiguration'],

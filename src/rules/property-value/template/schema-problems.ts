@@ -60,6 +60,7 @@ export function toSchemaProblem(
       expectedType.attach({ isScalar: true })),
     path: missing === undefined ? path : [...path, missing],
     ...(violation.keyword === 'additionalProperties' && { key: violation.keyword }),
+    symptom: { error: summarizeViolation(violation) ?? problem },
     title: `${logicalId} (${type})${pointer === '' ? '' : `, ${pointer}`}: ${summarizeViolation(violation) ?? problem}`,
     ...joinHelp(
       isUnconfirmed ? caveat.trimEnd() : undefined,

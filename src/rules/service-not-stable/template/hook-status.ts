@@ -3,6 +3,8 @@ import { filterByType, getReferencedId } from '../../../analysis/lint/references
 import type { LintRule } from '../../../analysis/lint/rule.ts';
 import { filterObjects, getAtPath, getMember } from '../../../base/common/index.ts';
 
+const ERROR = 'HookStatus must not be null';
+
 /** Code that loads JSON or another handler may return a status that it does not spell out. */
 const MAY_RETURN_STATUS = /hook_?status|json(\.parse|\.load|\(\))/i;
 
@@ -28,7 +30,8 @@ export const hookStatusRule: LintRule = {
         return {
           path: toPropertyPath(logicalId, ...path, index, 'HookTargetArn'),
           title: `The code of ${target.logicalId}, a lifecycle hook of ${logicalId}, returns no hookStatus`,
-          hint: 'ECS rolls the deployment back with "HookStatus must not be null". Return {"hookStatus": "SUCCEEDED"} if the check passes, and FAILED if it does not.',
+          symptom: { error: ERROR },
+          hint: `ECS rolls the deployment back with "${ERROR}". Return {"hookStatus": "SUCCEEDED"} if the check passes, and FAILED if it does not.`,
         };
       });
     }),

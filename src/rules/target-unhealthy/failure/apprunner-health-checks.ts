@@ -42,6 +42,7 @@ export function diagnoseFailedCheck(snapshot: AppRunnerSnapshot): ServiceFailure
   const hasCommand = getAtPath(properties, APP_RUNNER_PATHS.command) !== undefined;
   return toServiceCause(service, CODE, {
     key: `${port}`,
+    symptom: { port },
     title: `${logicalId} listens on port ${port} only on localhost`,
     hint: LOOPBACK_HINT,
     property: hasCommand ? APP_RUNNER_PATHS.command : APP_RUNNER_PATHS.image,
@@ -78,6 +79,7 @@ function diagnoseResponse(
   return {
     code: CODE,
     key: `${checked} ${readAppRunnerPort(service.properties)} ${code}`,
+    symptom: { port: readAppRunnerPort(service.properties), answer: code },
     title: `${service.logicalId} health checks fail: ${checked} on port ${readAppRunnerPort(service.properties)} returns ${code}`,
     resource: service,
     path,
@@ -111,6 +113,7 @@ function diagnoseSlowStart(
   return {
     code: CODE,
     key: `${port}`,
+    symptom: { port },
     title: `${service.logicalId} health checks fail: port ${port} does not respond in time`,
     resource: service,
     path: [HEALTH_CHECK],

@@ -76,6 +76,7 @@ function diagnoseUnhealthyTarget(
   if (explained !== undefined) {
     return {
       code: 'TARGET-UNHEALTHY',
+      symptom: { port, answer: codes },
       ...explained,
       resource: resource ?? service.service,
       path: settings && isDescribed ? settings.pathProperty : [],
@@ -89,6 +90,7 @@ function diagnoseUnhealthyTarget(
     return {
       code: 'TARGET-UNHEALTHY',
       key: `${path} ${port} ${codes}`,
+      symptom: { port, answer: codes },
       title: `${name} health checks fail: ${path} on port ${port} returns ${codes}`,
       resource,
       path: settings.pathProperty,
@@ -110,6 +112,7 @@ function diagnoseUnhealthyTarget(
     return {
       code: 'TARGET-UNHEALTHY',
       key: `${port} ${codes}`,
+      symptom: { ...(codes !== undefined && { port, answer: codes }) },
       title: `${name || 'Load balancer'} health checks fail${codes === undefined ? '' : `: port ${port} returns ${codes}`}`,
       resource: resource ?? service.service,
       path: [],
@@ -141,6 +144,7 @@ function diagnoseUnhealthyTarget(
     return {
       code: 'TARGET-UNHEALTHY',
       key: `${port}`,
+      symptom: { port },
       title: `${name} health checks fail: port ${port} does not respond in time`,
       resource: service.service,
       path: ['LoadBalancers'],
@@ -152,6 +156,7 @@ function diagnoseUnhealthyTarget(
   return {
     code: 'TARGET-UNHEALTHY',
     key: `${port}`,
+    symptom: { port },
     title: `${name} health checks fail${isUnexplained ? ` on port ${port}` : `: port ${port} does not respond in time`}`,
     resource: service.service,
     path: ['HealthCheckGracePeriodSeconds'],
@@ -226,6 +231,7 @@ function diagnoseListenAddress(
     return {
       code: 'TARGET-UNHEALTHY',
       key: `${port}`,
+      symptom: { port },
       title: `Container ${name} listens on port ${port} only on localhost`,
       resource: containerDef.resource,
       path: containerDef.path,
@@ -238,6 +244,7 @@ function diagnoseListenAddress(
   return {
     code: 'TARGET-UNHEALTHY',
     key: `${listens.port} ${port}`,
+    symptom: { port: listens.port },
     title: `Container ${name} listens on port ${listens.port}, but ${group} checks port ${port}`,
     resource: containerDef.resource,
     path: [...containerDef.path, 'PortMappings'],
@@ -263,6 +270,7 @@ function diagnoseCheckPort(
   return {
     code: 'TARGET-UNHEALTHY',
     key: `${port} ${checked}`,
+    symptom: { port },
     title: `Container ${container?.['Name']} listens on port ${port}, but ${name} checks port ${checked}`,
     resource,
     path: portProperty,

@@ -22,7 +22,7 @@ import type { RawFinding } from '../../../base/findings/index.ts';
 import { findExitedContainer } from '../../container-exited/failure/exited-container.ts';
 import { getHealthCheckAdvice } from './health-check-advice.ts';
 
-type LateFailure = Pick<RawFinding, 'code' | 'key' | 'title' | 'evidence' | 'hint'> & {
+type LateFailure = Pick<RawFinding, 'code' | 'key' | 'title' | 'evidence' | 'hint' | 'symptom'> & {
   readonly container: string;
   readonly at: readonly string[]; // Relative to the container definition.
 };
@@ -63,6 +63,7 @@ function findLateExit(
     container: name,
     at: [],
     key: `${exitCode}`,
+    symptom: { exitCode },
     title: `Container ${name} stopped with exit code ${exitCode} after ${seconds} s and was replaced`,
     evidence: summarizeOutput(logTail, LOG_LINES_SHOWN).map((text) => ({
       source: 'container-log',

@@ -99,6 +99,11 @@ export function diagnosePreconditions(
       severity: 'error',
       logicalId: property?.usedBy ?? property?.logicalId ?? logicalId,
       ...identifyFailure(context, failure, located !== undefined),
+      symptom: {
+        action: failure.action ?? failure.grants?.[0]?.action,
+        port: failure.port,
+        jsonKey: failure.missingKey,
+      },
       title: title === undefined ? text : replacePhysicalIds(context.names, title),
       where: locateResource(context.findSource(id), id, located?.path),
       evidence: [

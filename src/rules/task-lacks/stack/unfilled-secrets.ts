@@ -102,6 +102,10 @@ function checkReferences(
         title: result.detail?.summary ?? result.message,
         where: locateResource(stack.model.resources[logicalId]?.source, logicalId, path),
         evidence: [],
+        symptom:
+          'secretId' in reference
+            ? { missing: 'secret', jsonKey: result.detail?.summary && reference.jsonKey }
+            : { missing: 'parameter' },
         awaitsSecret: true,
         ...('secretId' in reference &&
           describeStep(world, stack, reference.secretId, reference.jsonKey)),

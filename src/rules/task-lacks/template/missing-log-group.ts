@@ -95,6 +95,7 @@ function toProblem(uses: readonly LogGroupUse[]): LintProblem | [] {
   return {
     severity: first.isShared ? 'note' : 'warning',
     path: first.path,
+    symptom: { missing: 'log group' },
     title: `Container ${first.container} uses log group ${first.group}, which this template does not create`,
     hint: 'On AWS, no task can start unless the log group already exists. Add an AWS::Logs::LogGroup and refer to it in awslogs-group.',
     ...(others.length > 0 && { evidence: [{ source: 'template', atMs: null, text }] }),

@@ -46,6 +46,7 @@ export const partialArnRule: LintRule = {
         return {
           ...(reference && { code: 'MAY-BE-REJECTED', key: name }),
           path: toPropertyPath(logicalId, ...path),
+          symptom: { missing: 'secret' },
           title: `The ARN of secret ${name} is probably incomplete`,
           hint: `Secrets Manager takes "-${word}" for the ARN's random suffix, so ${effect}. In the CDK, use Secret.fromSecretCompleteArn.`,
         };

@@ -17,5 +17,8 @@ test('without choices, the instruction stands alone', () => {
 });
 
 test('a misspelling of the only choice is not followed by a list', () => {
-  assert.equal(suggestChoices('Add it.', 'Keys', 'hots', ['host']), 'Did you mean "host"?');
+  assert.deepEqual(suggestChoices('Add it.', 'Keys', 'hots', ['host']), {
+    hint: 'Did you mean "host"?',
+    meant: 'host',
+  });
 });

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { computeDigest, MASK, quoteShellWord } from '../../../../base/common/index.ts';
-import { hasExcuse, hasTrait } from '../../../../base/findings/index.ts';
+import { hasExcuse, hasTrait, listMentions } from '../../../../base/findings/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
 import { annotateFindings } from '../../../../deploy/documents/finding-list.ts';
 import { listReplacedResources } from '../../../../deploy/fixes/review.ts';
@@ -351,12 +351,13 @@ async function createUndo(
  * mistake only if the finding is about it.
  */
 function describeUntriedFix(
-  { where, title }: FindingResult,
+  finding: FindingResult,
   cause: readonly FileEdit[],
   { tried }: Fix,
   search: Search,
 ): string | undefined {
-  const named = listWords(title);
+  const { where } = finding;
+  const named = listWords(listMentions(finding)[0]);
   const isSubject = ({ path, line, before, after }: FileEdit): boolean => {
     const written = listWords(before).filter((word) => !listWords(after).includes(word));
     const isThere = where?.line === line && where.file === toFile(path, search);

@@ -1,5 +1,6 @@
 // Finds the fewest edits with which a finding disappears.
 
+import { listMentions } from '../../../../base/findings/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
 import type { FindingResult } from '../../../../output/result/index.ts';
 import { type FileEdit, listWords } from './edits.ts';
@@ -8,11 +9,8 @@ import { type FileEdit, listWords } from './edits.ts';
 type Test = (edits: readonly FileEdit[]) => Promise<boolean | undefined>;
 
 /** Returns the share of an edit's changed words that a finding mentions. */
-export function measureMention(
-  { before, after }: FileEdit,
-  { title, hint, evidence, restsOn }: FindingResult,
-): number {
-  const texts = [title, hint, ...evidence.map(({ text }) => text), JSON.stringify(restsOn)];
+export function measureMention({ before, after }: FileEdit, finding: FindingResult): number {
+  const texts = [...listMentions(finding), JSON.stringify(finding.restsOn)];
   const mentioned = new Set(listWords(texts.join(' ')));
   const [now, old] = [new Set(listWords(before)), new Set(listWords(after))];
   const changed = [...now, ...old].filter((word) => now.has(word) !== old.has(word));

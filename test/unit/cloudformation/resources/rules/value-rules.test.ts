@@ -61,7 +61,12 @@ for (const { type, with: properties, expected, at, hint, right } of UNKNOWN) {
     assert.deepEqual(others, []);
     assert.deepEqual(
       { ...violation, path: violation?.path.join('/') },
-      { message: expected, path: at, hint, ...(right === undefined ? {} : { right }) },
+      {
+        message: expected,
+        path: at,
+        hint,
+        ...(right === undefined ? {} : { right, meant: right }),
+      },
     );
   });
 }

@@ -305,8 +305,8 @@ test('F11 suggests the closest attribute, or lists all of them', () => {
       Resources: { P: { Type: 'AWS::SSM::Parameter' } },
       Outputs: { O: { Value: { 'Fn::GetAtt': ['P', name] } } },
     }).preflightHint ?? '';
-  assert.equal(getHint('Valeu'), 'Did you mean "Value"?');
-  assert.equal(getHint('alue'), 'Did you mean "Value"?');
+  const question = { hint: 'Did you mean "Value"?', meant: 'Value' };
+  assert.deepEqual([getHint('Valeu'), getHint('alue')], [question, question]);
   assert.match(getHint('Invalid'), /^Valid attributes are .*Value/);
 });
 
