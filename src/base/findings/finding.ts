@@ -161,6 +161,18 @@ export function isErrorFinding({ severity }: Pick<Finding, 'severity'>): boolean
   return severity === 'error';
 }
 
+/** Without `--strict`, no other finding fails a check. */
+export function canFailCheck({
+  severity,
+  harm,
+  excuse,
+  stopsTasks,
+}: Pick<Finding, 'severity' | 'harm' | 'excuse' | 'stopsTasks'>): boolean {
+  return (
+    severity === 'error' || stopsTasks !== undefined || (harm !== undefined && excuse === undefined)
+  );
+}
+
 export interface FixCandidate {
   /** An imperative phrase, such as "Assign a public IP to each task". */
   readonly summary: string;

@@ -29,6 +29,7 @@ export {
 export type { FindingDescription } from './finding.ts';
 export {
   assignToStack,
+  canFailCheck,
   type DeclaredNames,
   describeEdit,
   describeEdits,

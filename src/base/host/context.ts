@@ -16,6 +16,8 @@ export interface HostContext {
   readonly overlays?: ReadonlyMap<string, Buffer> | undefined;
   /** The real paths of files that are treated as deleted. */
   readonly absent?: ReadonlySet<string> | undefined;
+  /** @internal The files that are not written yet, by directory and name. */
+  readonly deferred?: Map<string, Map<string, DeferredFile>>;
   /** The real paths of the only directories whose files can be read. */
   readonly roots?: readonly string[] | undefined;
   /** For each copy of a directory, the original whose confinement it shares. Both are real paths. */
@@ -32,6 +34,18 @@ export interface HostContext {
   readonly cache?:
     | { readonly used: Map<string, unknown>; readonly earlier: readonly CacheEntries[] }
     | undefined;
+}
+
+/** @internal */
+export interface DeferredFile {
+  readonly name: string;
+  readonly size: number;
+  readonly mode: number;
+  /** Whether `read` can probably answer. Writing a file can change its line endings and size. */
+  isAtHand(): boolean;
+  /** Returns undefined after it has written the file instead. */
+  read(): Buffer | undefined;
+  write(): void;
 }
 
 /** What a call has read. */

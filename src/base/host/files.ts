@@ -6,6 +6,7 @@ import { basename, dirname, join, sep } from 'node:path';
 import { memoize, memoizeWeakly } from '../common/index.ts';
 import { requireInside } from './confinement.ts';
 import { getContext, type ReadKind } from './context.ts';
+import { findDeferred, listDeferred } from './deferred-files.ts';
 import { reportRead } from './observe-reads.ts';
 import { isWithin, resolve, toRealPath } from './paths.ts';
 import { logRead } from './read-log.ts';
@@ -26,7 +27,7 @@ const READ_KINDS: { readonly [operation: string]: ReadKind } = {
 
 export function existsSync(path: string): boolean {
   const file = locate(path);
-  return logFileRead('exists', file, () => fs.existsSync(file) || statOverlay(file) !== undefined);
+  return logFileRead('exists', file, () => statOverlay(file) !== undefined || fs.existsSync(file));
 }
 
 export function statSync(path: string): FileStats;
@@ -60,7 +61,7 @@ export function readFileSync(path: string, encoding?: BufferEncoding): Buffer | 
   const file = locate(path);
   const bytes = logFileRead('read', file, () => {
     requireInside(file);
-    return findOverlay(file) ?? fs.readFileSync(file);
+    return findOverlay(file) ?? findDeferred(file)?.read() ?? fs.readFileSync(file);
   });
   return encoding === undefined ? bytes : bytes.toString(encoding);
 }
@@ -70,7 +71,7 @@ export function readFirstBytes(path: string, count: number): Buffer {
   const file = locate(path);
   return logFileRead(`start ${count}`, file, () => {
     requireInside(file);
-    const overlay = findOverlay(file);
+    const overlay = findOverlay(file) ?? findDeferred(file)?.read();
     if (overlay !== undefined) return overlay.subarray(0, count);
     const handle = fs.openSync(file, fs.constants.O_RDONLY | fs.constants.O_NONBLOCK);
     try {
@@ -130,6 +131,7 @@ function logFileRead<T>(
 function listEntries(directory: string): DirectoryEntry[] {
   requireInside(directory);
   const unsaved = listOverlays(directory);
+  for (const { name } of listDeferred(directory)) unsaved.set(name, true);
   const isNew = unsaved.size > 0 && !fs.existsSync(directory);
   const saved = isNew ? [] : fs.readdirSync(directory, { withFileTypes: true });
   if (unsaved.size > 0) for (const { name } of saved) unsaved.delete(name);
@@ -170,8 +172,11 @@ function listOverlays(directory: string): Map<string, boolean> {
   return names;
 }
 
-/** Describes an overlay, or a directory that exists only because an overlay is in it. */
+/** Describes an overlay, a directory that exists only because an overlay is in it, or a deferred file. */
 function statOverlay(file: string): FileStats | undefined {
+  const { size, mode } = findDeferred(file) ?? {};
+  if (size !== undefined && mode !== undefined && findOverlay(file) === undefined)
+    return { ...createKind(true), size, mode, mtimeMs: 0 };
   if (getContext().overlays === undefined) return undefined;
   const bytes = findOverlay(file);
   if (bytes === undefined && (fs.existsSync(file) || listOverlays(file).size === 0))

@@ -19,6 +19,7 @@ export {
 } from './confinement.ts';
 export type { CallSignal } from './context.ts';
 export { type ReadKind, type ReadLog, readUnconfined, type SeenInputs } from './context.ts';
+export { canDeferFiles, deferFile, runWithDeferredFiles } from './deferred-files.ts';
 /** @internal Its types would require those of Node.js. */
 export {
   type DirectoryEntry,
@@ -32,7 +33,7 @@ export {
   realpathSync,
   statSync,
 } from './files.ts';
-export { countSimulated, runWithMeter } from './meter.ts';
+export { countSimulated, type Meter, measureWork, runWithMeter } from './meter.ts';
 export { hasReadObserver, observeReads, reportRead } from './observe-reads.ts';
 export { type HostOptions, runWithHost, runWithOverlays } from './options.ts';
 export {

@@ -8,6 +8,7 @@ import {
   type BaseGap,
   type BaseInstallation,
   type BaseProject,
+  type CopiedPackages,
   createAncestors,
   formatDownloadCommand,
   installBase,
@@ -30,6 +31,8 @@ export interface BaseOptions {
   /** If false, a base whose locked packages differ is incomplete. */
   readonly installsPackages?: boolean | undefined;
   readonly note?: Note | undefined;
+  /** For an ancestor: the installed packages that its base has copied. */
+  readonly packages?: CopiedPackages;
 }
 
 export interface Base {
@@ -83,6 +86,7 @@ export function openBase(
   let installation: Promise<BaseInstallation> | undefined;
   const getHistory = memoize((_: undefined) => readHistory(revision));
   const unusable = new Set<string>();
+  const shared = { packages: new Map(), ...options };
   return {
     revision,
     root,
@@ -101,7 +105,7 @@ export function openBase(
     },
     install() {
       if (options.synthesize === false) return Promise.resolve(NO_INSTALLATION);
-      installation ??= install(revision, root, version, options);
+      installation ??= install(revision, root, version, shared);
       return installation;
     },
     listGaps: async () => [
@@ -112,7 +116,7 @@ export function openBase(
       createAncestors(() => getHistory(undefined), version.files, head, unusable),
     openAncestor: memoize((commit: string) => {
       try {
-        return openBase(directory, commit, join(outdir, commit), { ...options, note: undefined });
+        return openBase(directory, commit, join(outdir, commit), { ...shared, note: undefined });
       } catch (error) {
         if (!(error instanceof UserError)) throw error;
         note?.(`base: An earlier commit cannot be used. ${error.message}`);
@@ -129,6 +133,7 @@ async function install(
   options: BaseOptions,
 ): Promise<BaseInstallation> {
   options.note?.('base: Copying the installed packages', 'wait');
+  exported.complete();
   const { createInstaller } = await import('./install-packages.ts');
   const toOwnPath = (path: string): string => join(moves.prefix, path);
   return installBase(revision, root, {
@@ -136,6 +141,7 @@ async function install(
     files: files.paths.map(toOwnPath),
     exported,
     moves: moves.directories,
+    packages: options.packages,
     install: createInstaller(options.installsPackages !== false, options.note),
   });
 }

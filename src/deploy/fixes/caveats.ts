@@ -14,6 +14,8 @@ interface Trial {
   readonly fixed: readonly Finding[];
   readonly before: readonly Finding[];
   readonly after: readonly Finding[];
+  /** Those of `after` that are new. */
+  readonly came: readonly Finding[];
   /** The changed template. */
   readonly body: JsonObject;
   /** The logical IDs of the resources whose properties change. */
@@ -22,14 +24,14 @@ interface Trial {
 
 /** Returns an error of the fixed stack, or a warning that shows the fix to be incomplete or harmful. */
 export function findRemainingProblem(trial: Trial): Finding | undefined {
-  const { fixed, before, after, body, changed } = trial;
+  const { fixed, before, after, came, body, changed } = trial;
   const scope = listNeighbors(body, [...changed, ...fixed.flatMap((one) => one.logicalId ?? [])]);
   // A stack that failed has no warnings about its connections, so they cannot be compared.
   const wasStable = before.every(({ severity }) => severity !== 'error');
   const isRemaining = (warning: Finding): boolean => {
     const { code, logicalId } = warning;
     if (fixed.some((one) => identifyProblem(one) === identifyProblem(warning))) return true;
-    const isNew = !before.some((one) => identifyProblem(one) === identifyProblem(warning));
+    const isNew = came.includes(warning);
     if (!scope.has(logicalId ?? '')) return false;
     if (fixed.some((one) => one.code === code)) return isNew;
     if (fixed.some((one) => areRelated(one.code, code))) return true;

@@ -8,7 +8,6 @@ import {
   hasTrait,
   identifyProblem,
 } from '../../base/findings/index.ts';
-import { receiveAbort } from '../../base/host/index.ts';
 import {
   createUnifiedDiff,
   holdsSecret,
@@ -17,6 +16,8 @@ import {
 } from '../../input/template/index.ts';
 import type { Fix } from '../../output/result/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
+import { type Claim, noteLimit, spend } from '../variants/budget.ts';
+import { createVariants, matchBy } from '../variants/variants.ts';
 import {
   type Attempt,
   applyEdits,
@@ -47,8 +48,16 @@ interface Trials {
   repeat(passed: PassedTrial): Promise<string | undefined>;
 }
 
-interface SearchOptions {
+interface Changed {
+  readonly changed: Template;
+  readonly stack: StackTarget;
+  readonly outcome: TrialOutcome;
+}
+
+export interface SearchOptions {
   readonly attempts?: number | undefined;
+  /** For the first candidate. The others need room in the budget. */
+  readonly claim?: Claim;
   /** The stack's effective values. */
   readonly parameters?: StackTarget['parameters'];
   /** All findings of the unchanged stack. */
@@ -67,6 +76,7 @@ export async function searchFixes(
   { run, repeat }: Trials,
   {
     attempts = ATTEMPTS_MAX,
+    claim = { gain: 'repair', isNeeded: true },
     parameters = target.parameters,
     before = findings,
     targets = [target],
@@ -77,31 +87,45 @@ export async function searchFixes(
   const queue = joinSpellings(findings.flatMap(toAttempts)).toSorted(
     (a, b) => Number(a.caveat !== undefined) - Number(b.caveat !== undefined),
   );
-  const tryAttempt = async (attempt: Attempt) => {
-    const changed = await applyEdits(attempt);
-    if (changed === undefined) return undefined;
-    const stack = applyChange(target, changed, attempt);
-    const outcome = await runTrial(stack, () => run(stack));
+  const variants = createVariants<Attempt, Changed | undefined, Finding>({
+    identify: (attempt) => [attempt],
+    async simulate(attempt) {
+      const changed = await applyEdits(attempt);
+      if (changed === undefined) return undefined;
+      const stack = applyChange(target, changed, attempt);
+      return { changed, stack, outcome: await runTrial(stack, () => run(stack)) };
+    },
+    list: (one) => one?.outcome.findings ?? [],
+    isSame: matchBy(identifyProblem),
+  });
+  const tryAttempt = async (attempt: Attempt, isNeeded = true) => {
+    const tried = await variants.explore(attempt, before, { ...claim, isNeeded });
+    if (tried?.run === undefined) return tried && 'unusable';
     const remaining = findRemainingProblem({
       fixed: [attempt.finding, ...attempt.revealed],
       before,
-      after: outcome.findings,
-      body: changed.body,
+      after: tried.run.outcome.findings,
+      came: tried.came,
+      body: tried.run.changed.body,
       changed: attempt.changed,
     });
-    return { changed, stack, outcome, remaining };
+    return { ...tried.run, remaining };
   };
   let suggested: readonly Finding[] | undefined;
   let isCauseRemoved = false;
   let left = attempts;
   const joined: Attempt[] = [];
   for (const attempt of queue) {
-    await receiveAbort();
     if (isCauseRemoved && attempt.caveat !== undefined) continue;
     if (joined.some((one) => isAlike(one, attempt))) continue;
     if (left-- === 0) break;
-    const tried = await tryAttempt(attempt);
-    if (tried === undefined) continue;
+    const tried = await tryAttempt(attempt, claim.isNeeded === true && attempt === queue[0]);
+    if (tried === undefined)
+      return (
+        suggested ??
+        findings.map((one) => (one === attempt.finding ? noteLimit(one, 'a fix') : one))
+      );
+    if (tried === 'unusable') continue;
     const { changed, stack, outcome, remaining } = tried;
     const extend = (problems: readonly Finding[]): void => {
       const next = problems.flatMap(toAttempts).filter((one) => revealsNewFailure(attempt, one));
@@ -126,7 +150,7 @@ export async function searchFixes(
       choice ??
       (isPortable
         ? undefined
-        : await repeat({ attempt, original: target, changed: stack, outcome }));
+        : await spend(() => repeat({ attempt, original: target, changed: stack, outcome })));
     const added = await toOffer(changed, attempt, outcome, reason);
     const result = addOffer(findings, attempt, added, outcome.harm ? [outcome.harm.stackName] : []);
     if (reason === undefined || choice !== undefined) return result;
@@ -202,7 +226,7 @@ async function describeChoice(
   queue: readonly Attempt[],
   tryAttempt: (
     rival: Attempt,
-  ) => Promise<{ outcome: TrialOutcome; remaining: Finding | undefined } | undefined>,
+  ) => Promise<{ outcome: TrialOutcome; remaining: Finding | undefined } | 'unusable' | undefined>,
 ): Promise<string | undefined> {
   const { choice, finding, summary } = attempt;
   if (choice === '') return undefined;
@@ -213,7 +237,8 @@ async function describeChoice(
     const reason = `it is one of several candidates, and another is "${rival.summary}"`;
     if (index === RIVALS_MAX) return reason;
     const tried = await tryAttempt(rival);
-    if (tried?.outcome.verdict === 'stable' && !(tried.remaining ?? tried.outcome.harm))
+    if (typeof tried !== 'object') continue;
+    if (tried.outcome.verdict === 'stable' && !(tried.remaining ?? tried.outcome.harm))
       return reason;
   }
   return undefined;

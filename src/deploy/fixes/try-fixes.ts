@@ -2,7 +2,12 @@
 
 import type { Timing } from '../../aws/ecs/index.ts';
 import { jsonEquals } from '../../base/common/index.ts';
-import { type Finding, identifyProblem, isErrorFinding } from '../../base/findings/index.ts';
+import {
+  canFailCheck,
+  type Finding,
+  identifyProblem,
+  isErrorFinding,
+} from '../../base/findings/index.ts';
 import { parseTemplate } from '../../input/template/index.ts';
 import { isStableEverywhere, type StackOutcome } from '../outcomes/stack-outcome.ts';
 import { addSavedValues, type DeployContext } from '../planning/plan-stacks.ts';
@@ -10,10 +15,12 @@ import type { PredictedRun } from '../prediction/predict.ts';
 import { createTrialRunner, type TrialRunner } from '../prediction/trial-runner.ts';
 import { selectTrialStacks, type TrialBaseline } from '../prediction/trial-stacks.ts';
 import type { StackTarget } from '../targets/targets.ts';
+import type { Claim } from '../variants/budget.ts';
+import { createVariants, matchBy, type Variants } from '../variants/variants.ts';
 import type { Transaction } from '../workspace/transaction.ts';
 import { listAttempts } from './attempts.ts';
 import { hasSpelling, isFixableWarning } from './fixable.ts';
-import { ATTEMPTS_MAX, searchFixes, suggestSameFix } from './search-fixes.ts';
+import { ATTEMPTS_MAX, type SearchOptions, searchFixes, suggestSameFix } from './search-fixes.ts';
 import { type PassedTrial, repeatTrial } from './second-trial.ts';
 import { filterByStack, isResultOf, type TrialRun } from './trial.ts';
 
@@ -28,11 +35,17 @@ interface FailedStack {
   readonly targets: readonly StackTarget[];
 }
 
+interface SharedTrial {
+  readonly stacks: readonly StackTarget[];
+  readonly timing: Timing;
+  readonly texts: StackTarget['files']['changed'];
+}
+
 interface Baseline extends TrialBaseline {
   readonly stable: readonly StackTarget[];
   readonly run: TrialRunner;
   /** The trials of changes to other stacks' templates, which several stacks can propose. */
-  readonly runs: Map<string, Promise<PredictedRun>>;
+  readonly shared: Variants<SharedTrial, PredictedRun, Finding>;
 }
 
 /** The failing stacks share the attempt budget. The first stack with each cause has precedence. */
@@ -52,8 +65,7 @@ export async function addFixesToStacks(
     targets,
     results: done.map(({ result }) => result),
     stable: done.filter(isStableEverywhere).flatMap((one) => findTarget(one) ?? []),
-    run: createTrialRunner(context, before, targets),
-    runs: new Map(),
+    ...createRunners(context, before, targets),
   };
   if (done.every(isStableEverywhere)) return addWarningFixes(context, baseline, done);
   const failing = done.filter((one) => isFixable(context, one));
@@ -65,11 +77,22 @@ export async function addFixesToStacks(
     const [target, cause] = [findTarget(outcome), identifyCause(outcome)];
     if (target === undefined || !causes.includes(cause)) return findings;
     const search = ({ length }: readonly unknown[]) =>
-      searchStack(context, baseline, { target, findings }, Math.ceil(ATTEMPTS_MAX / length));
+      searchStack(
+        context,
+        baseline,
+        { target, findings },
+        {
+          attempts: Math.ceil(ATTEMPTS_MAX / length),
+          claim: { gain: 'repair', isNeeded: firsts.size === 0 },
+        },
+      );
     const first = firsts.get(cause);
     if (first === undefined) {
       const found = await search(causes);
-      firsts.set(cause, { target, tried: found.find((one) => !findings.includes(one)) });
+      firsts.set(cause, {
+        target,
+        tried: found.find((one) => !findings.includes(one) && (one.fix ?? one.suggestedFix)),
+      });
       return found;
     }
     // A trial of its own could not verify the fix for a copy either.
@@ -143,16 +166,22 @@ async function addWarningFixes(
       };
     };
     const { parameters } = addSavedValues({ ...context, tx: before }, target);
+    const isHarmful = canFailCheck(warning);
+    const claim: Claim = {
+      gain: isHarmful ? 'repair' : 'warning',
+      isNeeded: fixes.size === 0 && isHarmful,
+    };
     const remedies = (warning.remedies ?? []).filter(({ succeedsIf }) => succeedsIf);
-    const options = { attempts: ATTEMPTS_PER_WARNING, parameters, before: all, targets };
+    const options = { attempts: ATTEMPTS_PER_WARNING, claim, parameters, before: all, targets };
     const repeat = (passed: PassedTrial) => repeatTrial(context, baseline, listStacks, passed);
     const [tried] = await searchFixes(target, [{ ...warning, remedies }], { run, repeat }, options);
     fixes.set(warning, tried);
   }
   const addFix = (finding: Finding): Finding => {
-    const { fix, suggestedFix, data } = fixes.get(finding) ?? {};
+    const { fix, suggestedFix, data, hint } = fixes.get(finding) ?? {};
     return {
       ...finding,
+      ...(hint !== undefined && { hint }),
       ...(fix && { fix }),
       ...(suggestedFix && { suggestedFix }),
       ...(data && { data }),
@@ -172,16 +201,16 @@ export function addVerifiedFix(
   before: Transaction,
   { targets, ...failed }: FailedStack,
 ): Promise<readonly Finding[]> {
-  const run = createTrialRunner(context, before, targets);
-  const baseline = { before, targets, results: [], stable: [], run, runs: new Map() };
-  return searchStack(context, baseline, failed, ATTEMPTS_MAX);
+  const runners = createRunners(context, before, targets);
+  const baseline = { before, targets, results: [], stable: [], ...runners };
+  return searchStack(context, baseline, failed, {});
 }
 
 function searchStack(
   context: DeployContext,
   baseline: Baseline,
   { target, findings }: Omit<FailedStack, 'targets'>,
-  attempts: number,
+  limits: Pick<SearchOptions, 'attempts' | 'claim'>,
 ): Promise<readonly Finding[]> {
   const { before, targets, stable } = baseline;
   const { timing = 'local' } = context.request;
@@ -203,7 +232,12 @@ function searchStack(
     return { ...onAws, harm: onAws.harm ?? local.harm };
   };
   const repeat = (passed: PassedTrial) => repeatTrial(context, baseline, listStacks, passed);
-  return searchFixes(target, findings, { run: runWith, repeat }, { attempts, parameters, targets });
+  return searchFixes(
+    target,
+    findings,
+    { run: runWith, repeat },
+    { ...limits, parameters, targets },
+  );
 }
 
 /** Deploys the stacks that a change affects, with their dependencies. */
@@ -212,7 +246,7 @@ async function deployChange(
   [target, changed]: readonly [StackTarget, StackTarget],
   timing: Timing,
 ): Promise<PredictedRun & { readonly affected: ReadonlySet<string> }> {
-  const { targets, runs } = baseline;
+  const { targets, shared } = baseline;
   const stacks = replaceTarget(targets, target, changed);
   const isOtherFile = changed.files !== target.files;
   const subjects = targets
@@ -224,11 +258,27 @@ async function deployChange(
     )
     .map(({ stackName }) => stackName);
   const { affected, simulated } = selectTrialStacks(baseline, subjects, stacks);
-  const inputs = simulated.map(({ stackName, parameters }) => [stackName, parameters]);
-  const key = isOtherFile ? JSON.stringify([timing, changed.files.changed, inputs]) : '';
-  const run = runs.get(key) ?? baseline.run(simulated, timing);
-  if (isOtherFile) runs.set(key, run);
-  return { ...(await run), affected };
+  const run = isOtherFile
+    ? (await shared.decide({ stacks: simulated, timing, texts: changed.files.changed })).run
+    : await baseline.run(simulated, timing);
+  return { ...run, affected };
+}
+
+function createRunners(
+  context: DeployContext,
+  before: Transaction,
+  targets: readonly StackTarget[],
+): Pick<Baseline, 'run' | 'shared'> {
+  const run = createTrialRunner(context, before, targets);
+  const shared = createVariants<SharedTrial, PredictedRun, Finding>({
+    identify: ({ stacks, timing, texts }) => [
+      JSON.stringify([timing, texts, stacks.map((one) => [one.stackName, one.parameters])]),
+    ],
+    simulate: ({ stacks, timing }) => run(stacks, timing),
+    list: ({ findings }) => findings,
+    isSame: matchBy(identifyProblem),
+  });
+  return { run, shared };
 }
 
 /** The changed stack can carry the new text of a template that other stacks use. */

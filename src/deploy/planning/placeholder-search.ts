@@ -8,6 +8,7 @@ import {
   omitSuffixes,
 } from '../../base/findings/index.ts';
 import type { StackTarget } from '../targets/targets.ts';
+import { createVariants, matchBy, type Variants } from '../variants/variants.ts';
 import type { LinkedTarget } from './parameter-sources.ts';
 import {
   applyChoices,
@@ -33,6 +34,10 @@ interface PlaceholderSearch<T> {
   readonly finished?: Map<string, FinishedSearch> | undefined;
 }
 
+interface Search extends Pick<PlaceholderSearch<unknown>, 'survey' | 'finished'> {
+  readonly attempts: Variants<readonly StackTarget[], PlaceholderAttempt, Finding>;
+}
+
 /** A search whose errors occurred with only the stacks that it needs, and that changed none of those. */
 export interface FinishedSearch extends Readonly<RetryBudget> {
   readonly stackName: string;
@@ -56,7 +61,16 @@ export async function searchPlaceholders<T extends PlaceholderAttempt>(
   first: T,
   options: PlaceholderSearch<T>,
 ): Promise<T> {
-  const search = { ...options, run: reuseAttempts(first, options.run) };
+  const attempts = createVariants<readonly StackTarget[], T, Finding>(
+    {
+      identify: (targets) => targets,
+      simulate: options.run,
+      list: ({ findings }) => findings.filter(isErrorFinding),
+      isSame: matchBy(identifyProblem),
+    },
+    [[first.targets, first]],
+  );
+  const search = { ...options, attempts };
   const stacks = first.targets.map(
     ({ stackName }, index): StackSearch => ({
       index,
@@ -70,7 +84,7 @@ export async function searchPlaceholders<T extends PlaceholderAttempt>(
   // A stack that works now lets others run for the first time.
   for (let previous: T | undefined; previous !== best;) {
     previous = best;
-    best = await search.run(await searchFailedStacks(best, stacks, search));
+    best = (await attempts.decide(await searchFailedStacks(best, stacks, search))).run;
   }
   const targets = best.targets.map((target, index) => {
     const independentErrors = stacks[index]?.independent ?? [];
@@ -79,27 +93,10 @@ export async function searchPlaceholders<T extends PlaceholderAttempt>(
   return { ...best, targets };
 }
 
-function reuseAttempts<T extends PlaceholderAttempt>(
-  first: T,
-  run: PlaceholderSearch<T>['run'],
-): PlaceholderSearch<T>['run'] {
-  const attempts = [first];
-  return async (wanted) => {
-    const known = attempts.find(
-      ({ targets }) =>
-        targets.length === wanted.length && targets.every((one, at) => one === wanted[at]),
-    );
-    if (known !== undefined) return known;
-    const attempt = await run(wanted);
-    attempts.push(attempt);
-    return attempt;
-  };
-}
-
 async function searchFailedStacks(
   whole: PlaceholderAttempt,
   stacks: readonly StackSearch[],
-  search: PlaceholderSearch<PlaceholderAttempt>,
+  search: Search,
 ): Promise<readonly StackTarget[]> {
   let { targets } = whole;
   let needs: readonly ReadonlySet<number>[] | undefined;
@@ -128,8 +125,13 @@ async function searchFailedStacks(
       const finished = finishSearch(stack, found);
       searched.set(key, finished);
       if (shared) search.finished?.set(shared, finished);
-    } else if (!breaksOthers(await search.run(targets), await search.run(found), stack, needs))
-      return found;
+      continue;
+    }
+    const [before, after] = [
+      await search.attempts.decide(targets),
+      await search.attempts.decide(found),
+    ];
+    if (!breaksOthers(before.run, after.run, stack, needs)) return found;
   }
   return targets;
 }
@@ -221,22 +223,22 @@ async function searchStack(
   failed: PlaceholderAttempt,
   stack: StackSearch,
   needed: ReadonlySet<number>,
-  { survey, run }: PlaceholderSearch<PlaceholderAttempt>,
+  { survey, attempts }: Search,
 ): Promise<readonly StackTarget[]> {
   const select = (all: readonly StackTarget[]) => all.filter((_, at) => needed.has(at));
-  const alone = listErrors(await run(select(failed.targets)), stack.stackName).map(identifyProblem);
-  const isReproduced = failed.findings.every((error) => alone.includes(identifyProblem(error)));
+  const isReproduced =
+    (await attempts.decide(select(failed.targets), failed.findings)).went.length === 0;
   stack.isReproduced = isReproduced;
-  const runStacks = (all: readonly StackTarget[]) => run(isReproduced ? select(all) : all);
-  const before = await runStacks(failed.targets);
+  const narrow = (all: readonly StackTarget[]) => (isReproduced ? select(all) : all);
+  const { came: before } = await attempts.decide(narrow(failed.targets));
   const judge = async (targets: readonly StackTarget[]): Promise<PlaceholderAttempt> => {
-    const attempt = await runStacks(targets);
+    const { run, came } = await attempts.decide(narrow(targets), before);
     const others = select(targets).filter(({ stackName }) => stackName !== stack.stackName);
     const isShared = others.some((target) => !failed.targets.includes(target));
     const added = others.flatMap(({ stackName }) =>
-      isShared ? listAddedErrors(before, attempt, stackName) : [],
+      isShared ? listErrors({ ...run, findings: came }, stackName) : [],
     );
-    return { targets, findings: [...added, ...listErrors(attempt, stack.stackName)] };
+    return { targets, findings: [...added, ...listErrors(run, stack.stackName)] };
   };
   const { best, independent } = await retryPlaceholders(await judge(failed.targets), {
     survey,
@@ -267,13 +269,4 @@ function listErrors({ targets, findings }: PlaceholderAttempt, root: string): re
   return findings.filter(
     (one) => isErrorFinding(one) && findRootName(one.stackName, targets) === root,
   );
-}
-
-function listAddedErrors(
-  before: PlaceholderAttempt,
-  after: PlaceholderAttempt,
-  root: string,
-): readonly Finding[] {
-  const known = listErrors(before, root).map(identifyProblem);
-  return listErrors(after, root).filter((error) => !known.includes(identifyProblem(error)));
 }

@@ -21,6 +21,7 @@ export interface Survey {
   readonly tree: readonly OrderedStack[];
   /** By stack name. */
   readonly models: ReadonlyMap<string, StackModel>;
+  /** Listing the alternatives of each value takes longer than the rest, so it waits for a reader. */
   readonly choices: readonly PlaceholderChoice[];
   readonly unknowns: readonly UnknownValue[];
 }
@@ -36,7 +37,7 @@ export function createSurveyor(toArguments: (target: StackTarget) => PlanArgumen
   return (targets) => {
     const surveys: Survey[] = [];
     for (const target of targets) {
-      const survey = known.get(target) ?? { target, ...surveyStack(toArguments(target), surveys) };
+      const survey = known.get(target) ?? createSurvey(toArguments(target), [...surveys]);
       known.set(target, survey);
       surveys.push(survey);
     }
@@ -44,10 +45,23 @@ export function createSurveyor(toArguments: (target: StackTarget) => PlanArgumen
   };
 }
 
+function createSurvey(planned: PlanArguments, earlier: readonly Survey[]): Survey {
+  let choices: Survey['choices'] | undefined;
+  return {
+    ...surveyStack(planned, earlier, false),
+    target: planned[2],
+    get choices() {
+      choices ??= surveyStack(planned, earlier, true).choices;
+      return choices;
+    },
+  };
+}
+
 /** What an earlier stack provides is no placeholder. */
 function surveyStack(
   [world, registry, target, options]: PlanArguments,
   earlier: readonly Survey[],
+  listsChoices: boolean,
 ): Omit<Survey, 'target'> {
   const pending = createPendingOutputs();
   for (const stack of earlier.flatMap(({ tree }) => tree))
@@ -63,7 +77,7 @@ function surveyStack(
   const unknowns: UnknownValue[] = [];
   const listening = {
     ...options,
-    onChoice: (choice: PlaceholderChoice) => void choices.push(choice),
+    ...(listsChoices && { onChoice: (choice: PlaceholderChoice) => void choices.push(choice) }),
     onUnknown(unknown: UnknownValue) {
       if (!Object.hasOwn(linked, unknown.key)) unknowns.push(unknown);
     },

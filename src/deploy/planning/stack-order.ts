@@ -4,6 +4,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  memoizeWeakly,
   toEnvironmentKey,
 } from '../../base/common/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
@@ -41,24 +42,29 @@ type PlannedLinks = ReturnType<typeof collectPlannedLinks>;
 
 function collectPlannedLinks({ target, compiled, existing }: OrderedStack, registry: Registry) {
   const { model } = compiled;
-  const resources = Object.values(model.resources);
-  const parameters = Object.values(model.parameters).filter(({ type }) =>
-    type.startsWith('AWS::SSM::Parameter'),
-  );
   return {
     target,
     existing,
     place: target.place,
-    ...collectNames(
-      resources,
-      registry,
-      parameters.map(({ shown }) => toParameterReference(shown)),
-    ),
+    ...collectModelNames(registry)(model),
     exports: listOutputNames(compiled).exports,
     imports: model.imports,
     referencedStacks: listReferencedStacks(target.template.body),
   };
 }
+
+/** The predictions and variants of a deployment share their compiled models. */
+const collectModelNames = memoizeWeakly((registry: Registry) =>
+  memoizeWeakly(({ resources, parameters }: OrderedStack['compiled']['model']) =>
+    collectNames(
+      Object.values(resources),
+      registry,
+      Object.values(parameters)
+        .filter(({ type }) => type.startsWith('AWS::SSM::Parameter'))
+        .map(({ shown }) => toParameterReference(shown)),
+    ),
+  ),
+);
 
 function collectNames(
   resources: readonly Parameters<typeof listResourceNames>[0][],

@@ -87,7 +87,7 @@ export interface CheckRequest
    * them. @default false
    */
   readonly onlyAffected?: boolean;
-  /** Lifts the limit on the work of trying allowed values, as `--verbose` does. These trials can add warnings. @default false */
+  /** Lifts the limit on the searches for causes, fixes and further warnings, as `--verbose` does. @default false */
   readonly exhaustive?: boolean;
   /** @internal With `onlyAffected`: the stacks that count as changed. */
   readonly requiredStacks?: readonly string[];

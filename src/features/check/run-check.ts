@@ -1,6 +1,6 @@
 import { devNull } from 'node:os';
 import type { Note } from '../../base/common/index.ts';
-import { join, noteSecrets, runWithReuse } from '../../base/host/index.ts';
+import { join, noteSecrets, runWithDeferredFiles, runWithReuse } from '../../base/host/index.ts';
 import { validateAssemblies } from '../../deploy/project/given-assembly.ts';
 import {
   type LoadedProject,
@@ -14,6 +14,7 @@ import {
   type Outcome,
   omitProgress,
 } from '../../deploy/requests/index.ts';
+import { runWithBudget } from '../../deploy/variants/budget.ts';
 import type { Workspace } from '../../deploy/workspace/workspace.ts';
 import type { ResultDocument } from '../../output/result/index.ts';
 import { reportRenamedStacks } from '../../rules/data-loss/project/renamed-stacks.ts';
@@ -105,7 +106,8 @@ export function runCheck(
   input: CheckRequest,
   read?: ProjectReader,
 ): Promise<Outcome> {
-  return countWork(() => runWithReuse(() => loadAndCheck(workspace, input, read)));
+  const check = () => runWithBudget(input, () => loadAndCheck(workspace, input, read));
+  return countWork(() => runWithReuse(check));
 }
 
 async function loadAndCheck(
@@ -127,7 +129,11 @@ async function loadAndCheck(
   validateSelection(loaded.project, selected);
   const request = (await rehearsal?.selectRehearsedEnvironment(loaded, selected)) ?? selected;
   noteMissingApp(loaded, request);
-  const check = (outdir: string) => checkProject(workspace, loaded, request, outdir, read);
+  const run = (outdir: string) => checkProject(workspace, loaded, request, outdir, read);
+  // Docker and functions read the files of a base from the disk.
+  const isSimulated = request.runtime !== 'docker' && !request.runFunctions && !rehearsal && !read;
+  const check = (outdir: string) =>
+    isSimulated ? runWithDeferredFiles(() => run(outdir)) : run(outdir);
   // Templates need no directory. Without its listeners, a signal ends even a busy process.
   const needsDirectory =
     request.base !== undefined || loaded.project.apps.some((app) => !app.isAssembly);

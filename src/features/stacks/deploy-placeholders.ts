@@ -60,7 +60,7 @@ export async function planWithPlaceholders(
   const needsPrediction = predict && execute && !runFunctions;
   const plan = initial.every((one) => inherited.includes(one)) ? separate : planStacks(initial);
   await receiveAbort();
-  if (!invent || (!needsPrediction && survey(initial).every(({ choices }) => choices.length === 0)))
+  if (!invent || (!needsPrediction && !mayHaveChoices(survey(initial))))
     return { targets: initial, plan, findings: [] };
   // A copy of a stack that has containers cannot run before they have been observed.
   const hasContainers = initial.some((target) => isRealTime(getSession(context, target).world));
@@ -73,7 +73,6 @@ export async function planWithPlaceholders(
     plan: Plan,
     earlier?: PredictedRun,
   ): Promise<PlannedAttempt> => {
-    await receiveAbort();
     if ('rejection' in plan) return { targets, plan, findings: plan.rejection.findings };
     if (hasContainers) return { targets, plan, findings: plan.all.flatMap(lintPlannedStack) };
     const predict = async (stacks: readonly StackTarget[]): Promise<PredictedRun> => {
@@ -94,6 +93,10 @@ export async function planWithPlaceholders(
   const run = (targets: readonly StackTarget[]) =>
     judge(targets, planStacks(targets), first.prediction);
   return searchPlaceholders(first, { survey, run, finished: shareSearches(context) });
+}
+
+function mayHaveChoices(surveys: readonly Survey[]): boolean {
+  return surveys.some((one) => one.unknowns[0]) || surveys.some((one) => one.choices[0]);
 }
 
 /** The revisions of a check mostly repeat the errors of a stack, and so its search. */

@@ -23,6 +23,7 @@ import { installOwnPackages, type PackageInstaller } from './locks/own-packages.
 import { describeUntrustedPackages } from './locks/untrusted-packages.ts';
 import { listAssetPackages, sortPackages } from './unrelated-packages.ts';
 import {
+  type CopiedPackages,
   copyDeferred,
   copyToBase,
   findRealPath,
@@ -56,6 +57,7 @@ interface CopiedProject {
   readonly files: readonly string[];
   readonly exported: ExportedRevision;
   readonly moves: readonly Move[];
+  readonly packages?: CopiedPackages | undefined;
   /** Absent for a copy of the work tree, which has the installed packages. */
   readonly install?: PackageInstaller;
 }
@@ -108,6 +110,8 @@ export async function installBase(
     )
     .some(({ build }) => build !== undefined);
   copy.keepsTimes = isBuilt;
+  // A build can write into the packages.
+  if (!isBuilt) copy.shared = base.packages;
   return explainCopyError(async () => {
     const links = base.exported.links.flatMap((link) => confineLink(copy, relative(root, link)));
     const locks = base.install ? listChangedLocks(copy, apps) : [];

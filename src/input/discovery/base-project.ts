@@ -62,6 +62,7 @@ export function loadBaseProject(
     isEarlier: true,
     providePackage(folder) {
       if (isOutside(join(revision.root, revision.prefix, folder))) return;
+      exported.complete();
       copyPackage(
         join(revision.root, revision.prefix, folder),
         join(directory, folder),
@@ -116,11 +117,16 @@ export function loadBaseProject(
 }
 
 /** Also gives the project the earlier version of each template that has come from elsewhere in the repository. */
-function followMoves(revision: Revision, root: string, { paths }: ExportedRevision): Moves {
+function followMoves(
+  revision: Revision,
+  root: string,
+  { paths, complete }: ExportedRevision,
+): Moves {
   const moves = findMoves(revision, root, paths);
   for (const { now, before } of revision.prefix ? moves.listTemplates(revision.prefix) : []) {
     const file = join(root, moves.prefix, now.slice(revision.prefix.length));
     if (before.startsWith(moves.prefix) || existsSync(file)) continue;
+    complete();
     mkdirSync(dirname(file), { recursive: true });
     copyFileSync(join(root, before), file);
   }

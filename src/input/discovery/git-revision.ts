@@ -2,10 +2,19 @@
 // checkout, archive and diff run hooks or filters, and apply attributes such as export-ignore.
 
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { UserError } from '../../base/common/index.ts';
-import { existsSync, ignoreUnreadable, join, readdirSync, resolve } from '../../base/host/index.ts';
+import {
+  canDeferFiles,
+  existsSync,
+  ignoreUnreadable,
+  isWithin,
+  join,
+  readdirSync,
+  resolve,
+} from '../../base/host/index.ts';
 import { createBaseRepository } from './base-repository.ts';
+import { type Blob, deferBlobs } from './git-deferred-files.ts';
 import { matchLineEndings } from './git-line-endings.ts';
 import { isDeployInput, sortMissingFiles } from './git-missing-files.ts';
 import { reportRefs } from './git-refs.ts';
@@ -32,7 +41,7 @@ export interface Revision {
 }
 
 export interface ExportedRevision {
-  /** The files that were written, from the root, without those of submodules. */
+  /** The files of the copy, from the root, without those of submodules. */
   readonly paths: readonly string[];
   /** The symbolic links that were written. */
   readonly links: readonly string[];
@@ -42,6 +51,8 @@ export interface ExportedRevision {
   readonly unavailable: readonly string[];
   /** The changed files that a partial clone has not downloaded, and that do not stop the check. */
   readonly missing: readonly string[];
+  /** Puts every file on disk, for a program that reads the copy. */
+  complete(): void;
 }
 
 interface TreeEntry {
@@ -121,7 +132,7 @@ function findCommit(root: string, name: string): string | undefined {
 }
 
 /**
- * Writes the files of the revision and of its submodules to an empty directory, and makes that a
+ * Gives an empty directory the files of the revision and of its submodules, and makes that a
  * repository. A sparse checkout applies to the revision too.
  *
  * @throws UserError `InvalidOption` if the clone lacks a file that can define the project's stacks
@@ -146,34 +157,34 @@ export function exportRevision(revision: Revision, target: string): ExportedRevi
   for (const parent of new Set([...entries, ...intact].map(({ path }) => dirname(path)))) {
     mkdirSync(join(target, parent), { recursive: true });
   }
-  const links: [content: Buffer, file: string][] = [];
-  const sizes = new Map<string, number>();
-  const write = (path: string, mode: string, content: Buffer): void => {
-    writeFileSync(join(target, path), content, { mode: mode === EXECUTABLE ? 0o777 : 0o666 });
-    sizes.set(path, content.length);
+  for (const { path, mode, content } of intact) writeFile(join(target, path), mode, content);
+  matchLineEndings(
+    revision.root,
+    target,
+    new Map(intact.map((one) => [one.path, one.content.length])),
+  );
+  const files = addSizes(
+    revision,
+    entries.filter(({ mode }) => mode !== SUBMODULE),
+  );
+  // Like Git for Windows, which needs a privilege for links, write the target as a file.
+  const isLink = ({ mode }: Blob): boolean =>
+    mode === SYMBOLIC_LINK && process.platform !== 'win32';
+  const links = [...readBlobs(revision, files.filter(isLink))].map(
+    ([{ path }, content]) => [Buffer.from(content), join(target, path)] as const,
+  );
+  const write = (blobs: readonly Blob[]): void => {
+    for (const [{ path, mode }, content] of readBlobs(revision, blobs))
+      writeFile(join(target, path), mode, content);
+    matchLineEndings(revision.root, target, new Map(blobs.map((one) => [one.path, one.bytes])));
   };
-  for (const { path, mode, content } of intact) write(path, mode, content);
-  const files = entries.filter(({ mode }) => mode !== SUBMODULE);
-  for (const batch of splitBySize(revision, files)) {
-    const output = readObjects(revision, ['cat-file', '--batch'], formatIds(batch));
-    let offset = 0;
-    for (const { mode, id, bytes, path } of batch) {
-      const header = `${id} blob ${bytes}\n`;
-      const start = offset + header.length;
-      if (output.toString('latin1', offset, start) !== header) {
-        throw createMissingObjectError(revision, `${path} is missing`);
-      }
-      const content = output.subarray(start, start + bytes);
-      offset = start + bytes + 1;
-      // Like Git for Windows, which needs a privilege for links, write the target as a file.
-      if (mode === SYMBOLIC_LINK && process.platform !== 'win32') {
-        links.push([Buffer.from(content), join(target, path)]);
-      } else {
-        write(path, mode, content);
-      }
-    }
-  }
-  matchLineEndings(revision.root, target, sizes);
+  const canWait = createDeferralTest(revision, target, links);
+  const { now = [], later = [] } = Object.groupBy(
+    files.filter((one) => !isLink(one)),
+    (one) => (canWait(one) ? 'later' : 'now'),
+  );
+  write(now);
+  const complete = deferBlobs(later, revision.root, target, write);
   const parts = entries
     .filter(({ mode }) => mode === SUBMODULE)
     .map((entry) => exportSubmodule(revision, entry, target));
@@ -184,7 +195,31 @@ export function exportRevision(revision: Revision, target: string): ExportedRevi
     submodules: parts.flatMap((part) => part.submodules),
     unavailable: parts.flatMap((part) => part.unavailable),
     missing,
+    complete() {
+      complete();
+      for (const part of parts) part.complete?.();
+    },
   };
+}
+
+/** A file can wait if the work tree probably has it too. Git reads its own files, and a link reads its target. */
+function createDeferralTest(
+  { root }: Revision,
+  target: string,
+  links: readonly (readonly [content: Buffer, file: string])[],
+): (file: Blob) => boolean {
+  if (!canDeferFiles()) return () => false;
+  const listing = runGit(root, ['ls-tree', '-r', '-z', 'HEAD']).stdout.toString().split('\0');
+  const current = new Map(listing.flatMap(parseTreeEntry).map(({ path, id }) => [path, id]));
+  const linked = links.map(([content, file]) => resolve(dirname(file), content.toString()));
+  return ({ path, id }) =>
+    current.get(path) === id &&
+    !basename(path).startsWith('.git') &&
+    !linked.some((one) => isWithin(one, join(target, path)));
+}
+
+function writeFile(file: string, mode: string, content: Buffer): void {
+  writeFileSync(file, content, { mode: mode === EXECUTABLE ? 0o777 : 0o666 });
 }
 
 /** Uses the submodule's current commit if its clone lacks the recorded one. */
@@ -192,15 +227,19 @@ function exportSubmodule(
   parent: Revision,
   { id, path }: TreeEntry,
   top: string,
-): Omit<ExportedRevision, 'missing' | 'paths'> {
+): Pick<ExportedRevision, 'links' | 'submodules' | 'unavailable'> &
+  Partial<Pick<ExportedRevision, 'complete'>> {
   const [root, target] = [join(parent.root, path), join(top, path)];
   mkdirSync(target, { recursive: true });
   for (const name of existsSync(join(root, '.git')) ? [id, 'HEAD'] : []) {
     const commit = findCommit(root, name);
     if (commit === undefined || listMissingObjects(root, commit).size > 0) continue;
-    const { links, submodules, unavailable } = exportRevision({ ...parent, root, commit }, target);
+    const { submodules, unavailable, ...part } = exportRevision(
+      { ...parent, root, commit },
+      target,
+    );
     const own = commit === id ? [] : [root];
-    return { links, submodules: [root, ...submodules], unavailable: [...own, ...unavailable] };
+    return { ...part, submodules: [root, ...submodules], unavailable: [...own, ...unavailable] };
   }
   // If it is not checked out, neither version has it.
   const isEmpty = ignoreUnreadable(() => readdirSync(root))?.length === 0;
@@ -224,15 +263,33 @@ function formatIds(entries: readonly TreeEntry[]): string {
   return entries.map(({ id }) => `${id}\n`).join('');
 }
 
-function* splitBySize(revision: Revision, entries: readonly TreeEntry[]) {
+function addSizes(revision: Revision, entries: readonly TreeEntry[]): readonly Blob[] {
   const query = ['cat-file', '--batch-check=%(objectsize)'];
   const sizes = readObjects(revision, query, formatIds(entries)).toString().split('\n');
-  let batch: (TreeEntry & { readonly bytes: number })[] = [];
+  return entries.map((entry, index) => ({ ...entry, bytes: Number(sizes[index]) || 0 }));
+}
+
+function* readBlobs(revision: Revision, blobs: readonly Blob[]): Generator<[Blob, Buffer]> {
+  for (const batch of splitBySize(blobs)) {
+    const output = readObjects(revision, ['cat-file', '--batch'], formatIds(batch));
+    let offset = 0;
+    for (const blob of batch) {
+      const header = `${blob.id} blob ${blob.bytes}\n`;
+      const start = offset + header.length;
+      if (output.toString('latin1', offset, start) !== header)
+        throw createMissingObjectError(revision, `${blob.path} is missing`);
+      yield [blob, output.subarray(start, start + blob.bytes)];
+      offset = start + blob.bytes + 1;
+    }
+  }
+}
+
+function* splitBySize(blobs: readonly Blob[]): Generator<readonly Blob[]> {
+  let batch: Blob[] = [];
   let bytes = 0;
-  for (const [index, entry] of entries.entries()) {
-    const size = Number(sizes[index]) || 0;
-    batch.push({ ...entry, bytes: size });
-    bytes += size;
+  for (const blob of blobs) {
+    batch.push(blob);
+    bytes += blob.bytes;
     if (bytes < BATCH_BYTES) continue;
     yield batch;
     [batch, bytes] = [[], 0];

@@ -143,4 +143,5 @@ export { readSmallFile } from './read-file.ts';
 export { isMigration, type MigrationHint, readSetupHints, type SetupHints } from './setup-hints.ts';
 export { listNewlyMalformed } from './unread.ts';
 export { listUnreadEdits } from './unread-edits.ts';
+export type { CopiedPackages } from './work-tree-copy.ts';
 export { formatProjectConfig, locateConfig } from './write-config.ts';

@@ -44,7 +44,11 @@ export interface WorkTreeCopy {
   readonly followed: Set<string>;
   /** The copied files that describe a package or a virtual environment. */
   readonly manifests: string[];
+  shared?: CopiedPackages | undefined;
 }
+
+/** By its original, each `node_modules` that one revision has copied, and to which the others link. */
+export type CopiedPackages = Map<string, WorkTreeCopy>;
 
 const SKIPPED = /[\\/](\.git|node_modules[\\/]\.cache)$/;
 /** Launchers, editable installs and the records of package managers hold absolute paths. */
@@ -88,7 +92,22 @@ export async function copyToBase(copy: WorkTreeCopy, source: string): Promise<vo
   copy.copied.add(source);
   const target = toBasePath(copy, source);
   mkdirSync(dirname(target), { recursive: true });
-  await copyEntry(copy, source, target, lstatSync(source), false);
+  const owner = copy.shared?.get(source);
+  if (owner && isFree(target)) return linkPackages(copy, owner, source);
+  const referenced = new Set<string>();
+  const entry = lstatSync(source);
+  const isPackages = basename(source) === 'node_modules' && entry.isDirectory() && isFree(target);
+  await copyEntry({ ...copy, referenced }, source, target, entry, false);
+  for (const path of referenced) copy.referenced.add(path);
+  // Each revision has its own version of a linked package.
+  const isClosed = referenced.values().every((one) => isInside(source, one));
+  if (isPackages && isClosed) copy.shared?.set(source, copy);
+}
+
+function linkPackages(copy: WorkTreeCopy, owner: WorkTreeCopy, source: string): void {
+  symlinkSync(toBasePath(owner, source), toBasePath(copy, source), 'junction');
+  copy.manifests.push(...owner.manifests.filter((one) => isInside(source, one)));
+  for (const path of owner.deferred) if (isInside(source, path)) copy.deferred.add(path);
 }
 
 /** Adds installed packages that were left out. */

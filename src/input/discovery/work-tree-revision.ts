@@ -24,6 +24,7 @@ export async function copyWorkTree(
   const head = resolveRevision(workTree, 'HEAD');
   mkdirSync(root);
   const exported = readUnconfined(() => exportRevision(head, root));
+  exported.complete();
   confineCopy(root, workTree);
   const edited = [LIST_EDITED, LIST_UNTRACKED]
     .flatMap((query) => queryGit(workTree, query, '\0'))

@@ -8,6 +8,7 @@ import { describesAccount } from '../../../deploy/pipeline/unread-facts.ts';
 import { toDeployRequest } from '../../../deploy/project/deploy-request.ts';
 import type { CheckRequest, Outcome } from '../../../deploy/requests/index.ts';
 import { readScenario } from '../../../deploy/targets/targets.ts';
+import { spend } from '../../../deploy/variants/budget.ts';
 import type { ResultDocument } from '../../../output/result/index.ts';
 import { isNewError, isNewFault } from '../../../output/result/index.ts';
 import type { SimulatedProject } from '../inspect/source.ts';
@@ -43,11 +44,8 @@ export const verifyFixes: ExplainStep = async (outcome, project) => {
     ),
   );
   const { verifyInOtherEnvironments } = await import('./other-environments.ts');
-  const result = await verifyInOtherEnvironments(
-    workspace,
-    outcome.result,
-    describe(first),
-    others,
+  const result = await spend(() =>
+    verifyInOtherEnvironments(workspace, outcome.result, describe(first), others),
   );
   return { ...outcome, result };
 };

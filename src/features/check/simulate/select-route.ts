@@ -2,6 +2,7 @@
 
 import type { ResolvedDeploy } from '../../../deploy/requests/index.ts';
 import { mapSecretSteps } from '../../stacks/index.ts';
+import { acceptsNothing } from '../load/acceptances.ts';
 import type { BaseRevision } from '../load/base-revision.ts';
 import { toCheckedProject } from '../open/local-project.ts';
 import type { OpenedEnvironment, RunMode } from '../open/open-environment.ts';
@@ -66,6 +67,7 @@ async function routeUpdate(
     earlier: findEarlierRevisions(base, loaded, request),
     groups,
     request,
+    failsOnErrors: () => acceptsNothing(loaded, request),
     secretSteps: mapSecretSteps(
       () => loaded.files,
       groups.flatMap(({ stacks }) => stacks),

@@ -1,7 +1,6 @@
 // A stack whose update to the base has failed is deployed as in an earlier commit.
 
-import { getAtPath } from '../../../base/common/index.ts';
-import { getPolicy, hasTrait, isFindingCode } from '../../../base/findings/index.ts';
+import { hasTrait } from '../../../base/findings/index.ts';
 import { editsData } from '../../../deploy/checks/update-cost/stack-edits.ts';
 import {
   createAncestorWarning,
@@ -20,6 +19,7 @@ import {
   type ResultDocument,
 } from '../../../output/result/index.ts';
 import { updateAsRepair } from './half-repairs.ts';
+import { hasRoomForHistory, noteSkippedHistory, weighHistory } from './history-effect.ts';
 import {
   type Attempt,
   type FailedUpdate,
@@ -44,7 +44,7 @@ interface Doubt {
   confirm(result: ResultDocument, failed: readonly FailedUpdate[]): readonly FailedUpdate[];
 }
 
-type Suspicion = Promise<Doubt | 'interrupted' | undefined>;
+type Suspicion = Promise<Doubt | 'interrupted' | 'skipped' | undefined>;
 type Suspector = (attempt: Attempt, change: GroupChange) => Suspicion;
 
 /** Updates what is deployed, as far as the history shows. The history is read only in doubt. */
@@ -69,6 +69,7 @@ async function updateIfInDoubt(
   for (const suspect of change.keepsBase ? [] : suspectors) {
     const doubt = await suspect(attempt, change);
     if (doubt === 'interrupted') return { ...attempt.outcome, interrupted: true };
+    if (doubt === 'skipped') return noteSkippedHistory(attempt.outcome, change);
     const earlier = doubt && (await updateAfterReplay(attempt, doubt, change));
     if (earlier) return earlier;
   }
@@ -139,7 +140,9 @@ async function suspectRollback(attempt: Attempt, change: GroupChange): Suspicion
       .map((one) => findOwningStack(one, change.head)),
   ];
   const commits = blocked.length > 0 ? change.ancestors.list(change.hasApp) : [];
-  if (commits.length > 0 && (await hasOwnFaults(attempt, change))) return undefined;
+  const effect = commits.length > 0 ? await weighHistory(attempt, change) : 'exit code';
+  if (effect === 'nothing') return undefined;
+  if (effect === 'findings' && !hasRoomForHistory(blocked, change)) return 'skipped';
   // A fault that the base was deployed with can be older than its last update.
   const hasOldFault = outcome.result.diagnosis.some(isBaseNote);
   const last =
@@ -148,36 +151,6 @@ async function suspectRollback(attempt: Attempt, change: GroupChange): Suspicion
       : await replayCommits(commits.slice(0, 1), change);
   if (last === 'interrupted') return last;
   return last?.failed.length === 0 ? undefined : { commits, confirm: (_, failed) => failed };
-}
-
-/** Whether each new fault is one of an added resource, which has it in an empty account too. */
-async function hasOwnFaults({ base, outcome }: Attempt, change: GroupChange): Promise<boolean> {
-  const faults = outcome.result.diagnosis.filter(isNewFault);
-  const isAdded = ({ stackName, logicalId, firstCreationOnly }: FindingResult): boolean => {
-    const find = (stacks: GroupChange['head']) => {
-      const { template } = stacks.find((one) => one.stackName === stackName) ?? {};
-      return getAtPath(template?.body, ['Resources', logicalId ?? '']);
-    };
-    return !firstCreationOnly && !find(base.stacks) && !!find(change.head);
-  };
-  if (!faults.every(isAdded)) return false;
-  const { simulated } = selectAffectedStacks(
-    change.head,
-    faults.map(({ stackName }) => stackName),
-  );
-  const { diagnosis } = (await change.replay(NO_BASE, simulated, { needsWarnings: true })).result;
-  const own = faults.filter(({ code, stackName, logicalId }) =>
-    diagnosis.some(
-      (one) => one.code === code && one.stackName === stackName && one.logicalId === logicalId,
-    ),
-  );
-  // A creation can report the failure of a task in another place, or not reach it.
-  const isBlocked = own.some(isNewError);
-  return faults.every((one) => own.includes(one) || (isBlocked && isAboutTasks(one)));
-}
-
-function isAboutTasks({ code }: FindingResult): boolean {
-  return isFindingCode(code) && getPolicy({ code }).stages !== undefined;
 }
 
 /** Returns undefined unless one of the commits has rolled a stack back. */

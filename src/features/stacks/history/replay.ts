@@ -57,6 +57,8 @@ export interface GroupChange {
   readonly history: History;
   /** Set if no update to the base is in doubt. */
   readonly keepsBase: boolean;
+  /** Set by a check. Returns whether each new error fails it, whatever else is found. */
+  failsOnErrors?(): boolean;
   note(text: string): void;
   /** Whether the configuration of the base accepts a fault, with which the team has then deployed. */
   isAccepted(error: FindingResult): boolean;

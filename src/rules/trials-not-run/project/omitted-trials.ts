@@ -18,8 +18,8 @@ export function reportOmittedTrials(
     stackName,
     logicalId: null,
     where: null,
-    title: 'The update was not tried with every allowed value',
-    hint: `Not tried: ${shown.join(', ')}${more > 0 ? ` and ${more} more` : ''}. These trials can only add warnings. To run them, add --verbose.`,
+    title: 'The update was not tried under every condition',
+    hint: `Not tried: ${shown.join(', ')}${more > 0 ? ` and ${more} more` : ''}. These trials cannot change the exit code. To run them, add --verbose.`,
     evidence: [],
   });
   return [{ findings: [finding], belongsToChange: true }];

@@ -10,6 +10,7 @@ import { type Correction, summarizeCorrections } from '../../../../deploy/fixes/
 import { listNoEchoTexts } from '../../../../deploy/project/public-lines.ts';
 import type { CheckRequest, Outcome } from '../../../../deploy/requests/index.ts';
 import { toDisplayPath } from '../../../../deploy/targets/targets.ts';
+import { noteLimit } from '../../../../deploy/variants/budget.ts';
 import {
   listChangedFiles,
   listChangedInputs,
@@ -66,7 +67,7 @@ interface Search extends Change {
   /** Undo the change in the inputs of the deployments. */
   readonly edits: readonly FileEdit[];
   /** Undo it in all other files. They are never made. */
-  readonly sourceEdits: readonly FileEdit[];
+  listSourceEdits(): Promise<readonly FileEdit[]>;
 }
 
 interface Offer extends DescribedEdits {
@@ -95,20 +96,7 @@ export async function addCauses(
   const inputs = listChangedInputs(base, head, listNamedInputs(checks)).map(({ path }) => path);
   const edits = await listUndoEdits(base, head, inputs);
   if (edits.length === 0) return { result, interrupted: false };
-  const others = new Set(head.paths.slice(0, MAX_COMPARED_SOURCES));
-  const sources = listChangedFiles(
-    base,
-    head,
-    (path) => others.has(path) && !inputs.includes(path),
-  );
-  const sourceEdits = await listUndoEdits(base, head, sources.slice(0, MAX_CHANGED_SOURCES));
-  const trials = createTrials(
-    result,
-    head.directory,
-    check,
-    checks[0]?.project.environment,
-    request.foldsRepeats,
-  );
+  const trials = createTrials(result, head.directory, check, checks[0]?.project.environment);
   // What only a program or a registry shows is absent from every trial.
   const isRepeatable =
     !(request.runtime === 'docker' || request.runFunctions || request.checkImages) &&
@@ -129,7 +117,9 @@ export async function addCauses(
       (one) => !invalid.includes(findOwningStack(one, roots)) && !isOutageOfError(one, result),
     )
     .sort((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'));
-  const search = { ...change, trials, faults, edits, sourceEdits };
+  let sourceEdits: Promise<readonly FileEdit[]> | undefined;
+  const listSourceEdits = () => (sourceEdits ??= compareSources(change, inputs));
+  const search = { ...change, trials, faults, edits, listSourceEdits };
   const causes: Cause[] = [];
   const explained = new Map<FindingResult, FindingResult>();
   const groups = request.foldsRepeats ? groupProblems(faults) : faults.map((one) => [one] as const);
@@ -153,13 +143,22 @@ export async function addCauses(
   for (const cause of causes)
     explained.set(cause.finding, await explainFinding(cause, causes, search));
   const open = groups.filter(([first]) => trials.isExhausted && !explained.get(first)?.causedBy);
-  const limit = `The search for the edit that causes this stopped at its limit${request.foldsRepeats ? ', which --verbose raises' : ''}.`;
-  for (const finding of open.flat()) {
-    const known = explained.get(finding) ?? finding;
-    explained.set(finding, { ...known, hint: known.hint ? `${known.hint}\n${limit}` : limit });
-  }
+  for (const finding of open.flat())
+    explained.set(
+      finding,
+      noteLimit(explained.get(finding) ?? finding, 'the edit that causes this'),
+    );
   const annotated = annotateFindings(result, (one) => explained.get(one) ?? one);
   return { result: annotated, interrupted: trials.interrupted };
+}
+
+function compareSources(
+  { base, head }: Change,
+  inputs: readonly string[],
+): Promise<readonly FileEdit[]> {
+  const others = new Set(head.paths.slice(0, MAX_COMPARED_SOURCES)).difference(new Set(inputs));
+  const sources = listChangedFiles(base, head, (path) => others.has(path));
+  return listUndoEdits(base, head, sources.slice(0, MAX_CHANGED_SOURCES));
 }
 
 /** Undoing whatever starts new tasks would hide such an outage, and leave its cause. */
@@ -257,7 +256,7 @@ async function findCause(
   const cause = await findSolution(finding, search.edits, search);
   const path = cause?.[0]?.path;
   if (cause === undefined || path === undefined) return cause;
-  const alike = listAlike(cause, search).filter((edit) => edit.path === path);
+  const alike = (await listAlike(cause, search)).filter((edit) => edit.path === path);
   const whole = alike.filter((edit) => cause.some(({ line }) => Math.abs(edit.line - line) <= 1));
   if (whole.length <= cause.length || !cause.every((edit) => whole.includes(edit))) return cause;
   const { exposure } =
@@ -303,7 +302,7 @@ async function findCompletion(
 ): Promise<Offer | undefined> {
   const { head } = search;
   const [word] = cause.map(findSubstitution);
-  if (!word || cause.some(({ status }) => status) || areAdjacent(listAlike(cause, search)))
+  if (!word || cause.some(({ status }) => status) || areAdjacent(await listAlike(cause, search)))
     return undefined;
   const templates = new Set(listTemplateUses(head).map(({ stack }) => stack.template));
   const rest = await findSolution(finding, listCompletions(word, head, [...templates]), search);
@@ -314,10 +313,11 @@ async function findCompletion(
 }
 
 /** Lists the edits with the same substitution as a cause. */
-function listAlike(cause: readonly FileEdit[], search: Search): readonly FileEdit[] {
+async function listAlike(cause: readonly FileEdit[], search: Search): Promise<readonly FileEdit[]> {
   const [word] = cause.map(findSubstitution);
-  return [...search.edits, ...search.sourceEdits].filter(
-    (edit) => word && isDeepStrictEqual(findSubstitution(edit), word),
+  if (word === undefined) return [];
+  return [...search.edits, ...(await search.listSourceEdits())].filter((edit) =>
+    isDeepStrictEqual(findSubstitution(edit), word),
   );
 }
 
@@ -340,7 +340,7 @@ async function createUndo(
   )?.finding;
   const reason = rival
     ? `the fix of ${rival.code} in stack ${rival.stackName} keeps the change`
-    : (describeLoss(undo, cause, listAlike(cause, search)) ??
+    : (describeLoss(undo, cause, await listAlike(cause, search)) ??
       undo.reason ??
       describeUntriedFix(finding, cause, undo.fix, search));
   return { ...undo, fix: { ...undo.fix, dropsChange: true }, reason };

@@ -1,10 +1,11 @@
 // Repeats a check with edited files, which exist only in memory.
 
-import { UserError } from '../../../../base/common/index.ts';
-import { hasTrait, identifySubject } from '../../../../base/findings/index.ts';
-import { receiveAbort, resolve, runWithOverlays } from '../../../../base/host/index.ts';
+import { ignoreUserError } from '../../../../base/common/index.ts';
+import { canFailCheck, hasTrait, identifySubject } from '../../../../base/findings/index.ts';
+import { resolve, runWithOverlays } from '../../../../base/host/index.ts';
 import { isSameFault, listFoundFaults } from '../../../../deploy/pipeline/finding-identity.ts';
 import { restoreRepeatedWarnings } from '../../../../deploy/pipeline/remote-findings.ts';
+import { createVariants, type Tried } from '../../../../deploy/variants/variants.ts';
 import {
   type FindingResult,
   findOwningStack,
@@ -14,11 +15,8 @@ import {
 import { UNNAMED } from '../../conclude/merge-environments.ts';
 import { editFiles, type FileEdit } from './edits.ts';
 
-const MAX_TRIALS = 10;
-const MIN_TRIALS = 2;
-/** A trial can deploy all stacks, so a large project gets fewer. */
-const MAX_STACK_TRIALS = { full: 80, brief: 24 };
-const MAX_COSTLY_STACKS = 4;
+/** A search that has failed this often is unlikely to succeed. */
+const FAILURES_MAX = 10;
 
 export interface Trial {
   /** Undefined if the edits make the project unusable. */
@@ -46,69 +44,90 @@ export interface Trials {
 /** Simulates the project's templates again, and runs no program. */
 export type Recheck = (index: number, environment: string | undefined) => Promise<ResultDocument>;
 
-/**
- * @param first - The environment that every trial includes
- * @param isBrief - Set if only the default text shows the result, so that nothing applies its fixes
- */
+interface Input {
+  readonly edits: readonly FileEdit[];
+  readonly environment: string | undefined;
+}
+
+type NewFault = ReturnType<typeof listFoundFaults>[number] & { readonly subject: string };
+
+/** @param first - The environment that every trial includes */
 export function createTrials(
   original: ResultDocument,
   directory: string,
   check: Recheck,
   first = UNNAMED,
-  isBrief = false,
 ): Trials {
-  // With an invalid base, a trial can also deploy several ancestors.
-  const isCostly = original.diagnosis.some(({ code }) => code === 'BASE-FAILED');
-  const budget = isCostly ? 0 : MAX_STACK_TRIALS[isBrief ? 'brief' : 'full'];
-  const affordable = Math.floor(budget / original.stacks.length);
-  const least = isBrief && isCostly && original.stacks.length > MAX_COSTLY_STACKS ? 0 : MIN_TRIALS;
-  const limit = Math.max(least, Math.min(MAX_TRIALS, affordable));
-  const done = new Map<string, Trial>();
-  const tried = new Set<string>();
+  let count = 0;
+  let failures = 0;
+  const variants = createVariants<Input, ResultDocument | undefined, NewFault>({
+    identify: ({ edits, environment }) => [identifyEdits(edits), environment],
+    simulate: ({ edits, environment }) =>
+      runWithEdits(edits, directory, () => check(count++, environment)),
+    list: (result) => (result ? listNewFaults(result, first) : []),
+    isSame: isSameFault,
+  });
+  const before = listNewFaults(original, first);
+  const blocks = original.diagnosis.some((one) => isNewFault(one) && canFailCheck(one));
+  // With an invalid base, a trial also deploys the ancestors.
+  const repeatsCheck = original.diagnosis.some(({ code }) => code === 'BASE-FAILED');
   // A failed trial of all environments counts once for each of them.
   const cost = new Set(original.stacks.map(({ environment }) => environment)).size;
-  const hasFailed = (key: string): boolean => {
-    const trial = done.get(key);
-    return (
-      key !== '[]' &&
-      !!trial &&
-      (trial.solved.length === 0 || trial.added.some((one) => one.severity === 'error'))
-    );
-  };
+  const admitted = new Set<string>();
   const trials = {
     interrupted: false,
     isExhausted: false,
     async run(edits: readonly FileEdit[], focus?: FindingResult): Promise<Trial | undefined> {
-      const whole = JSON.stringify(
-        edits.map((one) => [one.path, one.offset, one.after, one.status]).sort(),
-      );
-      const environment = focus && !done.has(whole) ? findEnvironment(focus, original) : undefined;
-      const key = whole + (environment ?? '');
-      const isSpent =
-        (tried.size >= limit && !tried.has(whole)) ||
-        [...tried].filter(hasFailed).length * cost >= MAX_TRIALS;
-      if (isSpent && !done.has(key)) trials.isExhausted = true;
-      if (done.has(key) || isSpent || trials.interrupted) return done.get(key);
-      tried.add(whole);
-      await receiveAbort();
-      const texts = [...editFiles(edits)].map(([path, text]) => [resolve(directory, path), text]);
-      const removed = edits
-        .filter(({ status }) => status === 'added' || status === 'renamed')
-        .map(({ path }) => resolve(directory, path));
-      try {
-        const result = await runWithOverlays(Object.fromEntries(texts), removed, () =>
-          check(done.size, environment),
-        );
-        if (result.interrupted) trials.interrupted = true;
-        else done.set(key, compareResults(original, result, first));
-      } catch (error) {
-        if (!(error instanceof UserError)) throw error;
-        done.set(key, { solved: [], added: [] });
-      }
-      return done.get(key);
+      const whole = { edits, environment: undefined };
+      const environment = focus && !variants.has(whole) && findEnvironment(focus, original);
+      const input = { edits, environment: environment || undefined };
+      const isNew = !variants.has(input);
+      if (isNew && trials.interrupted) return undefined;
+      // The answer in one environment is confirmed in all.
+      const isNeeded =
+        admitted.has(identifyEdits(edits)) ||
+        (blocks && !repeatsCheck && admitted.values().every(isEmpty));
+      const claim = { gain: blocks ? 'repair' : 'warning', isNeeded, repeatsCheck } as const;
+      const tried =
+        isNew && failures >= FAILURES_MAX
+          ? undefined
+          : await variants.explore(input, before, claim);
+      trials.isExhausted ||= tried === undefined;
+      trials.interrupted ||= tried?.run?.interrupted === true;
+      if (tried === undefined || tried.run?.interrupted) return undefined;
+      admitted.add(identifyEdits(edits));
+      const trial = describeTrial(original, tried, first);
+      const hasFailed =
+        !trial.solved[0] || trial.added.some(({ severity }) => severity === 'error');
+      if (isNew && hasFailed && !input.environment && edits.length > 0) failures += cost;
+      return trial;
     },
   };
   return trials;
+}
+
+function identifyEdits(edits: readonly FileEdit[]): string {
+  return edits
+    .map((one) => JSON.stringify([one.path, one.offset, one.after, one.status]))
+    .sort()
+    .join();
+}
+
+function isEmpty(key: string): boolean {
+  return key === '';
+}
+
+/** Returns undefined if the edits make the project unusable. */
+function runWithEdits(
+  edits: readonly FileEdit[],
+  directory: string,
+  check: () => Promise<ResultDocument>,
+): Promise<ResultDocument | undefined> {
+  const texts = [...editFiles(edits)].map(([path, text]) => [resolve(directory, path), text]);
+  const removed = edits
+    .filter(({ status }) => status === 'added' || status === 'renamed')
+    .map(({ path }) => resolve(directory, path));
+  return runWithOverlays(Object.fromEntries(texts), removed, check).catch(ignoreUserError);
 }
 
 type Subject = Parameters<typeof identifySubject>[0];
@@ -119,27 +138,33 @@ function findEnvironment(finding: Subject, { stacks }: ResultDocument): string |
   return stacks.find(({ stackName }) => stackName === owner)?.environment;
 }
 
+/** Whether a stack's name includes its environment depends on which other stacks were simulated. */
+function identifyIn(run: ResultDocument, finding: Subject, first: string): string {
+  const label = ` (${findEnvironment(finding, run) ?? first})`;
+  return identifySubject(finding, run.stacks).replace(label, '') + label;
+}
+
+function listNewFaults(run: ResultDocument, first: string): readonly NewFault[] {
+  return listFoundFaults(restoreRepeatedWarnings(run))
+    .filter(({ finding }) => isNewFault(finding))
+    .map((one) => ({
+      ...one,
+      subject: identifyIn(run, { ...one.finding, logicalId: one.owner }, first),
+    }));
+}
+
 /** A finding that is only changed or suppressed is not solved. */
-function compareResults(original: ResultDocument, result: ResultDocument, first: string): Trial {
-  // Whether a stack's name includes its environment depends on which other stacks were simulated.
-  const identify = (finding: Subject, run: ResultDocument): string => {
-    const label = ` (${findEnvironment(finding, run) ?? first})`;
-    return identifySubject(finding, run.stacks).replace(label, '') + label;
-  };
-  const [before = [], after = []] = [original, result].map((run) =>
-    listFoundFaults(restoreRepeatedWarnings(run))
-      .filter(({ finding }) => isNewFault(finding))
-      .map((one) => ({ ...one, subject: identify({ ...one.finding, logicalId: one.owner }, run) })),
-  );
-  const subtract = (all: typeof before, others: typeof before) =>
-    all.filter((a) => !others.some((b) => isSameFault(b, a)));
-  const added = subtract(after, before);
+function describeTrial(
+  original: ResultDocument,
+  { run: result, came: added, went }: Tried<ResultDocument | undefined, NewFault>,
+  first: string,
+): Trial {
+  if (result === undefined) return { solved: [], added: [] };
+  const identify = (finding: Subject, run: ResultDocument) => identifyIn(run, finding, first);
   const kept = [...added.map(({ finding }) => finding), ...(result.suppressed ?? [])].map((one) =>
     identify(one, result),
   );
-  const solved = subtract(before, after).filter(
-    ({ finding }) => !kept.includes(identify(finding, original)),
-  );
+  const solved = went.filter(({ finding }) => !kept.includes(identify(finding, original)));
   const listOld = (run: ResultDocument): readonly string[] =>
     run.diagnosis
       .filter((one) => one.introduced === false && one.severity !== 'note')

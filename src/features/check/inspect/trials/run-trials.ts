@@ -2,18 +2,21 @@
 
 import { assertNever } from '../../../../base/common/index.ts';
 import { excuseFinding, identifySubject } from '../../../../base/findings/index.ts';
-import { runWithMeter } from '../../../../base/host/index.ts';
 import { toDeployRequest } from '../../../../deploy/project/deploy-request.ts';
 import { type Outcome, omitProgress } from '../../../../deploy/requests/index.ts';
+import type { Claim } from '../../../../deploy/variants/budget.ts';
+import { compareFindings, createVariants, matchBy } from '../../../../deploy/variants/variants.ts';
 import type { Workspace } from '../../../../deploy/workspace/workspace.ts';
 import {
   type FindingResult,
   findOwningStack,
+  isNewError,
   isNewFault,
   isUpdateCost,
   type ResultDocument,
 } from '../../../../output/result/index.ts';
 import { reportOmittedTrials } from '../../../../rules/trials-not-run/project/omitted-trials.ts';
+import { acceptsNothing } from '../../load/acceptances.ts';
 import {
   type CheckedEnvironment,
   type Comparison,
@@ -22,7 +25,6 @@ import {
 import { markRun } from '../../simulate/results/mark-run.ts';
 import { createGroupDeployer, runGroup } from '../../simulate/update/run-group.ts';
 import { INTERRUPTED, type Report, type SimulatedProject } from '../source.ts';
-import { getTrialAllowance } from './allowance.ts';
 import { planAllowedValues } from './allowed-values.ts';
 import { planGuessedLinks } from './guessed-links.ts';
 import { planNewDefaults } from './new-defaults.ts';
@@ -41,13 +43,24 @@ interface Runs {
   readonly interrupted: boolean;
 }
 
+interface Fault<Found = FindingResult> {
+  readonly finding: Found;
+  readonly run: Run;
+}
+
+type KnownFault = Fault<Parameters<typeof identifySubject>[0]>;
+
+const isSameSubject = matchBy<KnownFault>(({ finding, run }) =>
+  identifySubject(finding, run.stacks),
+);
+
 interface PlannedTrial {
   readonly trial: Trial;
   readonly checked: CheckedEnvironment;
   readonly comparison: Comparison;
-  /** The subjects of the faults that its environment has shown so far. */
-  readonly known: Set<string>;
-  /** Lower turns run first, so that no environment uses up the allowance alone. */
+  /** The faults that its environment has shown so far. */
+  readonly known: KnownFault[];
+  /** Lower turns run first, so that no environment uses up the budget alone. */
   readonly turn: number;
 }
 
@@ -55,20 +68,49 @@ interface PlannedTrial {
 export async function runTrials(project: SimulatedProject): Promise<readonly Report[]> {
   if (project.interrupted || project.request.conditions?.length === 0) return [];
   const planned = await planProject(project);
-  const allowance = getTrialAllowance(project);
-  const meter = { resources: 0 };
+  const trials = createVariants<
+    PlannedTrial,
+    Runs & { readonly faults: readonly Fault[] },
+    KnownFault
+  >({
+    identify: ({ trial }) => [trial],
+    simulate: (one) => runTrial(project.workspace, one),
+    list: ({ faults }) => faults,
+    isSame: isSameSubject,
+  });
+  const isBlocked = failsAlready(project);
+  const claim: Claim = {
+    gain: isBlocked ? 'aside' : 'warning',
+    isNeeded: project.request.conditions !== undefined,
+  };
   const done = new Map<PlannedTrial, readonly Report[]>();
   for (const one of planned.toSorted((a, b) => a.turn - b.turn)) {
-    if (one.trial.isOneOfMany && meter.resources >= allowance) break;
-    const reports = await runWithMeter(meter, () => runTrial(project.workspace, one));
-    done.set(one, reports);
-    if (reports.includes(INTERRUPTED)) return [...done.values()].flat();
+    const { trial, known, checked } = one;
+    const tried = await (isBlocked || trial.isOneOfMany
+      ? trials.explore(one, known, claim)
+      : trials.decide(one, known));
+    if (tried === undefined) continue;
+    if (tried.run.interrupted) return [...[...done.values()].flat(), INTERRUPTED];
+    const faults = tried.run.faults.filter((fault) => tried.came.includes(fault));
+    known.push(...faults);
+    done.set(
+      one,
+      faults.map(({ finding, run }) => reportWarning(finding, run, trial, checked)),
+    );
   }
   const omitted = planned.filter((one) => !done.has(one));
   return [
     ...planned.flatMap((one) => done.get(one) ?? []),
     ...reportOmittedTrials(omitted.map(({ trial }) => trial.conditions)),
   ];
+}
+
+/** A trial that stops a task fails the check, unless an error does. */
+function failsAlready({ all, loaded, request }: SimulatedProject): boolean {
+  return (
+    all.some(({ parts }) => parts.some(({ result }) => result.diagnosis.some(isNewError))) &&
+    acceptsNothing(loaded, request)
+  );
 }
 
 async function planProject({ all, request }: SimulatedProject): Promise<readonly PlannedTrial[]> {
@@ -78,7 +120,7 @@ async function planProject({ all, request }: SimulatedProject): Promise<readonly
   for (const checked of all) {
     const { comparison } = checked;
     if (comparison === undefined) continue;
-    const known = new Set(checked.parts.flatMap(({ result }) => listNewSubjects(result)));
+    const known = checked.parts.flatMap(({ result }) => listNewFaults(result));
     let turns = 0;
     for (const trial of (await planTrials(comparison, checked)).filter(isWanted))
       planned.push({ trial, checked, comparison, known, turn: trial.isOneOfMany ? ++turns : 0 });
@@ -86,27 +128,22 @@ async function planProject({ all, request }: SimulatedProject): Promise<readonly
   return planned;
 }
 
+/** Omits the faults that the base has under the same condition. */
 async function runTrial(
   workspace: Workspace,
   { trial, checked, comparison, known }: PlannedTrial,
-): Promise<readonly Report[]> {
+): Promise<Runs & { readonly faults: readonly Fault[] }> {
   const tried = await runVariation(workspace, comparison, checked, trial);
-  if (tried.interrupted) return [INTERRUPTED];
-  const reports: Report[] = [];
-  for (const run of tried.runs) {
-    const unknown = listFaults(run, trial).filter(
-      (one) => !known.has(identifySubject(one, run.stacks)),
-    );
-    const control = await runControl(workspace, comparison, checked, unknown[0] && trial.control);
-    if (control.interrupted) return [...reports, INTERRUPTED];
-    const old = control.runs.flatMap(({ diagnosis, stacks }) =>
-      diagnosis.flatMap((one) => (one.severity === 'error' ? identifySubject(one, stacks) : [])),
-    );
-    const faults = unknown.filter((one) => !old.includes(identifySubject(one, run.stacks)));
-    for (const fault of faults) known.add(identifySubject(fault, run.stacks));
-    reports.push(...faults.map((fault) => reportWarning(fault, run, trial, checked)));
-  }
-  return reports;
+  const faults = tried.runs.flatMap((run) =>
+    listFaults(run, trial).map((finding) => ({ finding, run })),
+  );
+  const isInDoubt = compareFindings<KnownFault>(known, faults, isSameSubject).came.length > 0;
+  if (tried.interrupted || !isInDoubt) return { ...tried, faults };
+  const { runs, interrupted } = await runControl(workspace, comparison, checked, trial.control);
+  const old = runs.flatMap((run) =>
+    run.diagnosis.flatMap((finding) => (finding.severity === 'error' ? { finding, run } : [])),
+  );
+  return { ...tried, interrupted, faults: compareFindings(old, faults, isSameSubject).came };
 }
 
 async function planTrials(
@@ -197,15 +234,10 @@ function toRuns(outcomes: readonly Outcome[]): Runs {
   };
 }
 
-function listNewSubjects({
-  diagnosis,
-  suppressed = [],
-  stacks,
-}: ResultDocument): readonly string[] {
-  return [
-    ...diagnosis.filter(isNewFault),
-    ...suppressed.filter(({ introduced }) => introduced),
-  ].map((one) => identifySubject(one, stacks));
+function listNewFaults(run: ResultDocument): KnownFault[] {
+  const { diagnosis, suppressed = [] } = run;
+  const hidden = suppressed.filter(({ introduced }) => introduced);
+  return [...diagnosis.filter(isNewFault), ...hidden].map((finding) => ({ finding, run }));
 }
 
 /** Without a deployed base, a stack's faults cannot be told from those that it had. */

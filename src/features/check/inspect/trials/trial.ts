@@ -16,7 +16,7 @@ export interface Trial {
   readonly explanation?: string;
   /** The base under the same condition. A fault of a resource that fails there too does not count. */
   readonly control?: Stacks;
-  /** Set if other trials have other values of the same input. Only such a trial can be left out. */
+  /** Set if other trials have other values of the same input. Such a trial never fails the check. */
   readonly isOneOfMany?: true;
   /** Whether data loss and downtime count too. */
   readonly reportsCosts?: true;

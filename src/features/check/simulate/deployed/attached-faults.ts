@@ -40,7 +40,7 @@ export async function isolateAttachedFaults(
       : omitStack(stacks, broken);
     const effect = isWhole ? 'only what it adds to other stacks is used' : 'it is left out';
     run = {
-      ...(await rerunGroup(run, next, context)),
+      ...(await rerunGroup(run, next, context)).run,
       choices: [...choices, ...listProblems(run, broken.stackName, project, effect)],
     };
   }
@@ -77,7 +77,7 @@ async function omitNewAttachments(run: GroupRun, context: GroupContext): Promise
   const fails = (outcomes: readonly Outcome[]): boolean =>
     isInterrupted(outcomes) || outcomes.some(({ result }) => result.diagnosis.some(isNewError));
   if (fails(run.outcomes) || stacks.every((one) => run.stacks.includes(one))) return run;
-  const other = await rerunGroup(run, stacks, context);
+  const { run: other } = await rerunGroup(run, stacks, context);
   return fails(other.outcomes) ? { ...run, ...other } : run;
 }
 

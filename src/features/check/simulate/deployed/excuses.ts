@@ -2,9 +2,10 @@
 // order is a warning. Each further run follows from a finding or a handover, and names its condition.
 
 import { isDeepStrictEqual } from 'node:util';
-import { excuseFinding, identifyInStack } from '../../../../base/findings/index.ts';
+import { excuseFinding } from '../../../../base/findings/index.ts';
 import { isBaseNote } from '../../../../deploy/pipeline/new-findings.ts';
 import { findRootName } from '../../../../deploy/planning/placeholder-survey.ts';
+import { compareFindings } from '../../../../deploy/variants/variants.ts';
 import { isAttachingType } from '../../../../input/discovery/index.ts';
 import { viewTemplate } from '../../../../input/language/index.ts';
 import { type FindingResult, isNewError, isNewFault } from '../../../../output/result/index.ts';
@@ -17,12 +18,14 @@ import {
   type GroupContext,
   type GroupRun,
   isInterrupted,
+  listErrors,
   listFindings,
   listOwnFindings,
   listParties,
   type Stacks,
 } from './group-run.ts';
 import { runWithGuesses } from './guessed-links.ts';
+import { isSameFinding } from './rerun-group.ts';
 import { applyOrder } from './stack-order.ts';
 
 /** The attachments that can take away what a service has without them. */
@@ -76,11 +79,9 @@ async function excuseConflicts(first: GroupRun, context: Context): Promise<Group
     run = await context.runWithout([...omitted, ...next]);
     if (isInterrupted(run.outcomes)) return run;
   }
-  const remaining = listFindings(run)
-    .filter(({ severity }) => severity === 'error')
-    .map(identifyInStack);
-  const isGone = (one: FindingResult): boolean => !remaining.includes(identifyInStack(one));
-  const excused = listFindings(first).filter((one) => isConflict(one) && isGone(one));
+  const { went } = compareFindings(listErrors(first), listErrors(run), isSameFinding);
+  const isGone = (one: FindingResult): boolean => went.includes(one);
+  const excused = went.filter(isConflict);
   if (excused.length === 0 || others.some(isGone) || addsOldFault(run, first)) return first;
   return describeOmission(run, first, excused.filter(isNewError), context);
 }
@@ -166,15 +167,13 @@ async function warnOfNeededStacks(run: GroupRun, context: Context): Promise<Grou
         .listResources()
         .some(({ type }) => isAttachingType(type) && edited.includes(type.split('::')[1])),
   );
-  const known = listFindings(run).filter(isNewFault).map(identifyInStack);
+  const listFaults = (one: GroupRun) => listFindings(one).filter(isNewFault);
   const warnings = [...(run.warnings ?? [])];
   for (const stack of doubted) {
     const other = await context.runWithout([...(run.undeployed ?? []), stack.stackName]);
     if (isInterrupted(other.outcomes)) return other;
     // Further findings follow from the first.
-    const fault = listFindings(other).find(
-      (one) => isNewFault(one) && !known.includes(identifyInStack(one)),
-    );
+    const [fault] = compareFindings(listFaults(run), listFaults(other), isSameFinding).came;
     if (fault === undefined || addsOldFault(other, run)) continue;
     const condition = `If ${findTemplate(context, stack)} is not deployed`;
     const hint = `No file deploys it. ${formatEntries([stack.stackName])}`;
@@ -211,17 +210,16 @@ function listNewErrors(run: GroupRun): readonly FindingResult[] {
   return listFindings(run).filter(isNewError);
 }
 
-/** Identifies the errors that the base has. */
-function listOldFaults(run: GroupRun): readonly string[] {
-  return listFindings(run)
-    .filter((one) => isBaseNote(one) || (one.severity === 'error' && one.introduced === false))
-    .map(identifyInStack);
+/** Lists the errors that the base has. */
+function listOldFaults(run: GroupRun): readonly FindingResult[] {
+  return listFindings(run).filter(
+    (one) => isBaseNote(one) || (one.severity === 'error' && one.introduced === false),
+  );
 }
 
 /** The base is deployed, so such a fault shows that an omitted stack is too. It could also hide a new one. */
 function addsOldFault(run: GroupRun, first: GroupRun): boolean {
-  const known = listOldFaults(first);
-  return listOldFaults(run).some((one) => !known.includes(one));
+  return compareFindings(listOldFaults(first), listOldFaults(run), isSameFinding).came.length > 0;
 }
 
 function formatEntries(names: readonly string[], keys = ''): string {

@@ -39,7 +39,11 @@ export function isInterrupted(outcomes: readonly Outcome[]): boolean {
   return outcomes.some(({ interrupted }) => interrupted);
 }
 
-export function listFindings({ outcomes }: GroupRun): readonly FindingResult[] {
+export function listErrors(run: Pick<GroupRun, 'outcomes'>): readonly FindingResult[] {
+  return listFindings(run).filter(({ severity }) => severity === 'error');
+}
+
+export function listFindings({ outcomes }: Pick<GroupRun, 'outcomes'>): readonly FindingResult[] {
   return outcomes.flatMap(({ result }) => result.diagnosis);
 }
 

@@ -1,7 +1,7 @@
 // Keeps an output that was linked only by its name from failing a project.
 
 import { memoizeWeakly } from '../../../../base/common/index.ts';
-import { identifyInStack, isErrorFinding } from '../../../../base/findings/index.ts';
+import { isErrorFinding } from '../../../../base/findings/index.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import type { StackGroup } from '../../../../deploy/project/stack-groups.ts';
 import type { Project, ProjectChoice } from '../../../../input/discovery/index.ts';
@@ -66,7 +66,7 @@ export async function runWithGuesses(
   earlier?: GroupRun,
 ): Promise<GroupRun> {
   const first = earlier
-    ? await rerunGroup(earlier, stacks, rerunner)
+    ? (await rerunGroup(earlier, stacks, rerunner)).run
     : { stacks, outcomes: await runGroup(stacks, rerunner.deploy) };
   let run: GroupRun = { ...first, choices: [] };
   for (const step of [omitBrokenProviders, omitHarmfulLinks]) {
@@ -86,7 +86,7 @@ async function omitBrokenProviders(
   if (broken.length === 0) return run;
   const stacks = omitLinks(run.stacks, project, (_, provider) => broken.includes(provider));
   return {
-    ...(await rerunGroup(run, stacks, rerunner)),
+    ...(await rerunGroup(run, stacks, rerunner)).run,
     choices: broken.flatMap(describe),
   };
 }
@@ -105,24 +105,25 @@ async function omitHarmfulLinks(
       .filter((name) => !optional.includes(name));
   const unlink = (users: readonly string[]) =>
     omitLinks(run.stacks, project, (user) => users.includes(user));
-  const runWith = async (stacks: readonly LinkedTarget[]): Promise<GroupRun> => ({
-    ...run,
-    ...(await rerunGroup(run, stacks, rerunner)),
-  });
-  const failed = run.stacks.filter((stack) => listErrors(run, stack).length > 0);
+  const countErrors = (one: GroupRun, stack: LinkedTarget): number =>
+    listOwnFindings(one, stack).filter(isErrorFinding).length;
+  const failed = run.stacks.filter((stack) => countErrors(run, stack) > 0);
   const suspects = listUsers(failed);
   if (suspects.length === 0) return run;
-  const trial = await runWith(unlink(suspects));
+  const { run: reading, came } = await rerunGroup(run, unlink(suspects), rerunner);
+  const trial = { ...run, ...reading };
   if (isInterrupted(trial.outcomes)) return trial;
-  const improved = failed.filter((stack) => {
-    const [before, after] = [listErrors(run, stack), listErrors(trial, stack)];
-    return after.length < before.length && after.every((error) => before.includes(error));
-  });
+  const improved = failed.filter(
+    (stack) =>
+      countErrors(trial, stack) < countErrors(run, stack) &&
+      !listOwnFindings(trial, stack).some((one) => came.includes(one)),
+  );
   const users = listUsers(improved);
   if (users.length === 0) return run;
   const effect = 'placeholders replace the outputs that were linked to it by name. With those';
   return {
-    ...(users.length === suspects.length ? trial : await runWith(unlink(users))),
+    ...run,
+    ...(await rerunGroup(run, unlink(users), rerunner)).run,
     choices: [
       ...run.choices,
       ...improved.flatMap(({ stackName }) => listProblems(run, stackName, project, effect)),
@@ -132,10 +133,6 @@ async function omitHarmfulLinks(
 
 function hasGuess({ parameterSources = {} }: LinkedTarget): boolean {
   return Object.values(parameterSources).some(({ isGuess }) => isGuess);
-}
-
-function listErrors(run: GroupRun, root: LinkedTarget): readonly string[] {
-  return listOwnFindings(run, root).filter(isErrorFinding).map(identifyInStack);
 }
 
 export function listProblems(

@@ -1,10 +1,13 @@
-import { isDeepStrictEqual } from 'node:util';
+import { memoizeWeakly } from '../../../../base/common/index.ts';
+import { identifyInStack } from '../../../../base/findings/index.ts';
 import { selectAcrossVersions } from '../../../../deploy/planning/affected-stacks.ts';
 import type { LinkedTarget } from '../../../../deploy/planning/parameter-sources.ts';
 import { findRootName } from '../../../../deploy/planning/placeholder-survey.ts';
+import { createVariants, matchBy, type Tried } from '../../../../deploy/variants/variants.ts';
+import type { FindingResult } from '../../../../output/result/index.ts';
 import { selectOutcomes } from '../results/select-outcomes.ts';
 import { type GroupDeployer, runGroup } from '../update/run-group.ts';
-import { type GroupRun, listFindings, type Stacks } from './group-run.ts';
+import { type GroupRun, listErrors, listFindings, type Stacks } from './group-run.ts';
 
 export interface Rerunner {
   readonly deploy: GroupDeployer;
@@ -12,12 +15,34 @@ export interface Rerunner {
   readonly before: Stacks | undefined;
 }
 
-/** Runs another reading of a group. The stacks that no difference can reach keep their results. */
-export async function rerunGroup(
+type Reading = Pick<GroupRun, 'stacks' | 'outcomes'>;
+
+export const isSameFinding = matchBy<FindingResult>(identifyInStack);
+
+const getReadings = memoizeWeakly((rerunner: Rerunner) =>
+  createVariants<readonly [GroupRun, Stacks], Reading, FindingResult>({
+    identify: ([, stacks]) => stacks.flatMap((one) => [one.template, describeReading(one)]),
+    simulate: ([run, stacks]) => simulateReading(run, stacks, rerunner),
+    list: listErrors,
+    isSame: isSameFinding,
+  }),
+);
+
+/** Runs another reading of a group, and compares its errors with those of `run`. */
+export function rerunGroup(
+  run: GroupRun,
+  stacks: Stacks,
+  rerunner: Rerunner,
+): Promise<Tried<Reading, FindingResult>> {
+  return getReadings(rerunner).decide([run, stacks], listErrors(run));
+}
+
+/** The stacks that no difference can reach keep their results. */
+async function simulateReading(
   run: GroupRun,
   stacks: Stacks,
   { deploy, before = [] }: Rerunner,
-): Promise<Pick<GroupRun, 'stacks' | 'outcomes'>> {
+): Promise<Reading> {
   const isIn = (all: Stacks, stack: LinkedTarget) => all.some((one) => isSameReading(one, stack));
   const changed = [
     ...stacks.filter((one) => !isIn(run.stacks, one)),
@@ -48,11 +73,14 @@ export async function rerunGroup(
 }
 
 function isSameReading(a: LinkedTarget, b: LinkedTarget): boolean {
-  const describe = ({
-    stackName,
-    parameters,
-    dependsOn = [],
-    parameterSources = {},
-  }: LinkedTarget) => [stackName, parameters, dependsOn, parameterSources];
-  return a.template === b.template && isDeepStrictEqual(describe(a), describe(b));
+  return a.template === b.template && describeReading(a) === describeReading(b);
+}
+
+function describeReading({
+  stackName,
+  parameters,
+  dependsOn = [],
+  parameterSources = {},
+}: LinkedTarget): string {
+  return JSON.stringify([stackName, parameters, dependsOn, parameterSources]);
 }

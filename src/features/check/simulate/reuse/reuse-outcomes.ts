@@ -22,9 +22,11 @@ import {
 } from '../../../../base/common/index.ts';
 import {
   addCached,
+  countSimulated,
   findCached,
   hasCache,
   listChangedReads,
+  measureWork,
   type ReadLog,
   recordReads,
   throwIfAborted,
@@ -50,6 +52,8 @@ interface Entry {
   readonly outcomes: readonly Outcome[];
   readonly notes: readonly string[];
   readonly reads: ReadLog;
+  /** A reused deployment counts again, so that the cache does not change the budget. */
+  readonly resources: number;
 }
 
 /**
@@ -80,12 +84,13 @@ export async function reuseOutcomes(
       readsExports = true;
     });
   const watched = versions.map((stacks) => stacks.map(watch));
-  const { value: outcomes, reads } = await recordReads(() =>
-    deploy({ ...inputs, request: { ...request, note }, versions: watched }),
+  const { value, reads } = await recordReads(() =>
+    measureWork(() => deploy({ ...inputs, request: { ...request, note }, versions: watched })),
   );
+  const { value: outcomes, resources } = value;
   throwIfAborted();
   if (outcomes.every(({ interrupted, result }) => !interrupted && result.runtime.deterministic)) {
-    const entry: Entry = { outcomes: copyOutcomes(outcomes, request), notes, reads };
+    const entry: Entry = { outcomes: copyOutcomes(outcomes, request), notes, reads, resources };
     addCached(readsExports ? keys.withExports() : keys.own, entry);
   }
   return outcomes;
@@ -107,7 +112,11 @@ function copyOutcomes(outcomes: readonly Outcome[], request: ReusingRequest): re
   return copyJson(outcomes as readonly Outcome[] & JsonValue);
 }
 
-function replay({ outcomes, notes }: Entry, request: ReusingRequest): readonly Outcome[] {
+function replay(
+  { outcomes, notes, resources }: Entry,
+  request: ReusingRequest,
+): readonly Outcome[] {
+  countSimulated(resources);
   for (const text of notes) request.note?.(text);
   return copyOutcomes(outcomes, request).map((outcome) => ({
     ...outcome,

@@ -56,6 +56,7 @@ export interface Change {
   readonly earlier: EarlierRevisions;
   readonly groups: readonly StackGroup[];
   readonly request: CheckRequest;
+  failsOnErrors(): boolean;
   readonly secretSteps: NonNullable<Versions['secretSteps']>;
   /** @default - the stacks of `base` */
   readonly bases?: OpenedBase;
@@ -168,6 +169,7 @@ function updateFromHistory(update: GroupUpdate, group: StackGroup): Promise<Outc
     history: update.history,
     isExcused: update.isExcused,
     keepsBase: change.request.keepsBase === true,
+    failsOnErrors: change.failsOnErrors,
     note: (text) => options.note?.(text),
     selectReached: (from, to) =>
       selectReachedStacks(from, to, [change.base, ...change.earlier.opened]),
