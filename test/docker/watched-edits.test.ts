@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { createChooser } from '../support/generated-project.ts';
 import { ROOT } from '../support/root.ts';
 import { listSeeds } from '../support/seeds.ts';
-import { buildTemplate, createDockerCli, image } from './docker-cli.ts';
+import { buildTemplate, createDockerCli, image, KEEP_RUNNING } from './docker-cli.ts';
 
 const APP = `const cdk = require('aws-cdk-lib');
 const fs = require('node:fs');
@@ -85,4 +85,17 @@ test('without --in-place, an edit of a built image starts over', async (t) => {
   await waitFor(/start.rb changed.*Watching for changes/s);
   child.kill('SIGINT');
   assert.equal((await ended).stdout.split('STABLE').length, 3);
+});
+
+test('a one-off task runs during the observation period, which then continues', async (t) => {
+  const cli = createDockerCli(t, { predict: true });
+  cli.write('web.yml', buildTemplate(await image(t, KEEP_RUNNING)));
+  const { child, waitFor, ended } = cli.begin('deploy web.yml --runtime docker --watch --in-place');
+  t.after(() => child.kill('SIGKILL'));
+  await waitFor(/Observing its containers/);
+  const task = await cli.run('run web --lock-timeout 8s -- echo migrated');
+  assert.deepEqual([task.code, task.stdout.trim()], [0, 'migrated'], task.stderr);
+  await waitFor(/Pausing the observation period.*Observing its containers.*Watching for changes/s);
+  child.kill('SIGINT');
+  assert.equal((await ended).stdout.match(/^STABLE/gm)?.length, 1);
 });

@@ -20,17 +20,22 @@ type ContainersByName = { readonly [name: string]: ContainerProgress };
 /**
  * Yields each waiting container that can start, or with the dependency that it can never meet (ECS
  * rules 6.25 to 6.29). The caller must change its status, which may unblock other containers.
+ *
+ * @param isAhead - Whether a dependency counts as healthy before its first scheduled check
  */
 export function* iterateUnblocked(
   definitions: readonly ContainerDefinition[],
   containers: ContainersByName,
+  isAhead?: (dependency: ContainerDefinition) => boolean,
 ): Generator<[ContainerDefinition, FailedDependency | undefined]> {
   let changed = true;
   while (changed) {
     changed = false;
     for (const container of definitions) {
       if (containers[container.name]?.status !== 'waiting') continue;
-      const results = container.dependsOn.map((on) => checkDependency(on, containers, definitions));
+      const results = container.dependsOn.map((on) =>
+        checkDependency(on, containers, definitions, isAhead),
+      );
       const failure = results.find((result) => typeof result === 'object');
       if (failure === undefined && results.includes(false)) continue;
       changed = true;
@@ -56,6 +61,7 @@ function checkDependency(
   { containerName, condition }: ContainerDependency,
   containers: ContainersByName,
   definitions: readonly ContainerDefinition[],
+  isAhead?: (dependency: ContainerDefinition) => boolean,
 ): boolean | FailedDependency {
   // Registration accepts a name without a container only if a dynamic reference hides one of them.
   if (!definitions.some(({ name }) => name === containerName)) return true;
@@ -77,7 +83,8 @@ function checkDependency(
       // rule 6.29).
       const definition = definitions.find(({ name }) => name === containerName);
       const hasHealthCheck = definition?.healthCheck !== undefined && status === 'running';
-      return hasHealthCheck && target.healthStatus === 'HEALTHY';
+      const isEarly = hasHealthCheck && target.healthStatus === 'UNKNOWN' && isAhead?.(definition);
+      return hasHealthCheck && (target.healthStatus === 'HEALTHY' || isEarly === true);
     }
   }
 }

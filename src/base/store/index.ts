@@ -8,7 +8,7 @@ export { type ChangeTracker, formatCheckpoint, trackChanges } from './change-tra
 export { openFileStore } from './file-store.ts';
 export type { Journal } from './journal.ts';
 export { hasOldKeys, locateKey, moveOldKeys, saveKey } from './keys.ts';
-export type { LockHolder, LockRequest, Unlock } from './lock.ts';
+export { hasWaitingTask, type LockHolder, type LockRequest, type Unlock } from './lock.ts';
 export { createMemoryStore, forkMemoryStore } from './memory-store.ts';
 export type { ObjectHead, ObjectStore, StoredObject } from './object-store.ts';
 export { findRunStatus, getRunPrefix, removeAbandonedDirectories } from './run-directories.ts';

@@ -25,6 +25,8 @@ export interface LockRequest {
   readonly command: string;
   /** Wall-clock time to wait. With 0, a held lock fails immediately. */
   readonly timeoutMs: number;
+  /** Set for a one-off task, for which a watch pauses its observation period. */
+  readonly isTask?: boolean | undefined;
   /** Called once if another process holds the lock. */
   onWait?(holder: LockHolder): void;
 }
@@ -38,6 +40,8 @@ export interface HeldLock {
 }
 
 const POLL_MS = 50;
+/** Exists while a one-off task waits for the lock, and until it releases it. */
+const TASK_FILE = 'task-waiting';
 /** An unreadable lock file of this age was left by a process killed while writing it. */
 const ABANDONED_MS = 2_000;
 
@@ -49,6 +53,31 @@ const ABANDONED_MS = 2_000;
  */
 export async function acquireFileLock(dir: string, request: LockRequest): Promise<HeldLock> {
   createStateDirectory(dir);
+  if (!request.isTask) return waitForLock(dir, request);
+  const [path, task] = [join(dir, TASK_FILE), createHolder(request.command)];
+  writeFileSync(path, JSON.stringify(task), { mode: FILE_MODE });
+  const withdraw = toHeldLock(path, task.token).unlock;
+  try {
+    const { token, unlock } = await waitForLock(dir, request);
+    return {
+      token,
+      unlock() {
+        unlock();
+        withdraw();
+      },
+    };
+  } catch (error) {
+    withdraw();
+    throw error;
+  }
+}
+
+export function hasWaitingTask(dir: string): boolean {
+  const task = readHolder(join(dir, TASK_FILE));
+  return task !== undefined && !hasProcessExited(task);
+}
+
+async function waitForLock(dir: string, request: LockRequest): Promise<HeldLock> {
   const path = join(dir, 'lock');
   const startedSeconds = process.uptime();
   let hasNotified = false;

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { observeInputs, UserError } from '../../base/common/index.ts';
 import { relative } from '../../base/host/index.ts';
 import type { DeployRequest } from '../../features/index.ts';
@@ -24,6 +25,11 @@ export interface WatchedRun {
   wrap(progress: DisplayedProgress): DisplayedProgress;
   /** Whether the inputs have changed since the run started. */
   isOutdated(): boolean;
+  /** Whether it has made way for a one-off task. It is repeated after the task, and observes the containers then. */
+  isPaused(): boolean;
+  /** Whether it is that repetition. */
+  isResumed(): boolean;
+  onObserving(hasTask: () => boolean): () => void;
   /** The files whose change started the run, if each is in the context of a build, and in no asset. */
   listImageEdits(): readonly string[] | undefined;
   /** Forgets those files, because the assembly now has their changes. */
@@ -75,7 +81,15 @@ export async function runWatch(
   /** Interrupts the current run, or ends the wait for a change. */
   let wake: (() => void) | undefined;
   let stopWaiting: (() => void) | undefined;
+  /** Set during an observation period, and during the pause that ends one. */
+  let hasTask: (() => boolean) | undefined;
+  let isPaused = false;
+  let isResumed = false;
   const timer = setInterval(() => {
+    if (!isPaused && hasTask?.()) {
+      isPaused = true;
+      wake?.();
+    }
     const isFirst = changed.size === 0;
     for (const file of detector.poll()) changed.add(file);
     if (isFirst && changed.size > 0) wake?.();
@@ -107,6 +121,14 @@ export async function runWatch(
   ];
   const watched: WatchedRun = {
     isOutdated: () => changed.size > 0,
+    isPaused: () => isPaused,
+    isResumed: () => isResumed,
+    onObserving(test) {
+      hasTask = test;
+      return () => {
+        if (!isPaused) hasTask = undefined;
+      };
+    },
     onSynthesized() {
       edits = [];
     },
@@ -136,6 +158,15 @@ export async function runWatch(
         // No change to a file can correct an error that occurs before any is read.
         if (!(error instanceof UserError) || !hasInputs) throw error;
         printError(error, terminal);
+      }
+      isResumed = false;
+      if (isPaused) {
+        wake = undefined;
+        note('Pausing the observation period while a one-off task runs');
+        while (!isStopped && hasTask?.()) await sleep(POLL_MS);
+        [isPaused, hasTask] = [false, undefined];
+        isResumed = !isStopped && changed.size === 0;
+        if (isResumed) continue;
       }
       if (isStopped) return setExitCode(flags.follow || flags.inPlace ? 0 : EXIT_INTERRUPTED);
       if (changed.size === 0) {

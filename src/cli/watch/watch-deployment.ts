@@ -29,6 +29,7 @@ export async function watchDeployment(
   const history = createEditHistory();
   const notes = new Map<string, number>();
   let edit = 0;
+  let wasPaused = false;
   let setup: string | undefined;
   let current: WatchedRun | undefined;
   const watchSession = {
@@ -36,6 +37,7 @@ export async function watchDeployment(
     onVersions: history.onVersions,
     listImageEdits: () => current?.listImageEdits(),
     onSynthesized: () => current?.onSynthesized(),
+    onObserving: (hasTask: () => boolean) => current?.onObserving(hasTask) ?? (() => undefined),
   };
   const omitKnownNotes = (progress: Progress): Progress => ({
     ...progress,
@@ -55,7 +57,8 @@ export async function watchDeployment(
     flags,
     context,
     async (watched) => {
-      edit = history.begin();
+      if (wasPaused && !watched.isResumed()) history.end('canceled');
+      if (!watched.isResumed()) edit = history.begin();
       current = watched;
       let end: Parameters<typeof history.end>[0] = 'failed';
       await display(async (app, progress) => {
@@ -63,10 +66,13 @@ export async function watchDeployment(
           ...omitKnownNotes(watched.wrap(progress)),
           watchSession,
         });
+        if (watched.isPaused()) return undefined;
         if (outcome.result.verdict === 'stable') end = 'passed';
         if (outcome.interrupted) end = 'canceled';
         return outcome.interrupted && watched.isOutdated() ? undefined : omitKnownStep(outcome);
       });
+      wasPaused = watched.isPaused();
+      if (wasPaused) return;
       const serving = history.end(end);
       if (isInPlace && serving && !flags.quiet)
         context.terminal.stderr.write(`${sanitizeText(serving)}\n`);

@@ -20,6 +20,8 @@ export interface EngineContext {
   waiveError?(stack: Stack, error: ValidationError): boolean;
   /** Whether the operation has failed for a cause that AWS would not have. Its rollback then retains nothing new. */
   hasFailedLocally?(stack: Stack): boolean;
+  /** Set for real containers. Returns whether the tasks of a new service already pass their health checks. */
+  passesChecks?(stack: Stack, logicalId: string): boolean;
   /** Whether the stack runs only here, so that its update stands for a creation. */
   isAbsentOnAws?(stack: Stack): boolean;
   /** Returns the stack outside the simulation that exports this name, if one is known. */

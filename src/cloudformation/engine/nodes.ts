@@ -1,4 +1,4 @@
-import { assertDefined, type LogicalId } from '../../base/common/index.ts';
+import { assertDefined, isEcsServiceType, type LogicalId } from '../../base/common/index.ts';
 import type { ChangedResource, FailureCause, ResourceStatus } from '../../base/events/index.ts';
 import type { EngineContext, OperationScope } from './context.ts';
 import type { Operation, Stack, StackResource, UpdateStep } from './model.ts';
@@ -87,6 +87,29 @@ export function configureNode(operation: Operation, logicalId: LogicalId): void 
     operation,
     dependents.filter((id) => !explicitDependents.includes(id)),
   );
+}
+
+/**
+ * Lets the services that wait for a new service start before its first scheduled health check. That
+ * service stays in progress, so the stack still fails if the check does.
+ */
+export function releaseWaitingServices({ context, stack, operation }: OperationScope): void {
+  if (context.passesChecks === undefined || operation.phase !== 'creating') return;
+  for (const logicalId of Object.keys(operation.inFlight)) {
+    const { explicitDependents = [], ...node } = getNode(operation, logicalId);
+    const services = explicitDependents.filter((id) =>
+      isEcsServiceType(stack.model.resources[id]?.type ?? ''),
+    );
+    if (services.length === 0 || !context.passesChecks(stack, logicalId)) continue;
+    const waits = (id: LogicalId): boolean => !services.includes(id);
+    const remaining = {
+      ...node,
+      dependents: node.dependents.filter(waits),
+      explicitDependents: explicitDependents.filter(waits),
+    };
+    operation.graph = { ...operation.graph, [logicalId]: remaining };
+    release(operation, services);
+  }
 }
 
 /** Marks the dependents with no other pending dependency as ready. */

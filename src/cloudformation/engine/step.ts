@@ -13,7 +13,7 @@ import { importResource } from './imports.ts';
 import type { EngineState, Operation, Stack } from './model.ts';
 import { wakeParent } from './nested.ts';
 import { type EngineAction, isForwardPhase, planNextActions } from './next-actions.ts';
-import { createWork, finishNode, type ResourceWork } from './nodes.ts';
+import { createWork, finishNode, type ResourceWork, releaseWaitingServices } from './nodes.ts';
 import { recordFinalSnapshot } from './snapshots.ts';
 import { setResourceStatus, setStackStatus } from './status-events.ts';
 import { abortOperation, failPreflight, failValidation, finishPhase } from './transitions.ts';
@@ -41,6 +41,7 @@ function stepOperation(scope: OperationScope): void {
   const errors = needsValidation ? validateOperation(scope) : [];
   if (errors.length > 0) return failValidation(scope, errors);
   callDueHandlers(scope);
+  releaseWaitingServices(scope);
   const actions = planNextActions(operation, context.nowMs);
   // Resources that become ready after this point start in the next step.
   if (actions.some(({ type }) => type === 'start')) operation.ready.length = 0;

@@ -54,6 +54,7 @@ import { createScenarioSignals } from '../seeding/signals.ts';
 import { assumeNoImporters, createDeployedIdLookup } from '../targets/deployed-resources.ts';
 import type { Session } from '../workspace/transaction.ts';
 import { createAppRunnerController, divertInstanceReports } from './apprunner-controller.ts';
+import { passesChecks } from './early-checks.ts';
 import { hasFailedLocally } from './local-failure.ts';
 import { createNestedStackRunner } from './nested-stacks.ts';
 import { createOtherStacks } from './other-stacks.ts';
@@ -158,6 +159,9 @@ export function createEngineContext(world: World, config: ControllerConfig): Eng
     hasResource: (stack: Stack, type: string, identifier: string) =>
       hasResource(getAccount(world, toEnvironmentKey(stack.place)), type, identifier),
     hasFailedLocally: (stack: Stack) => hasFailedLocally(world, stack),
+    ...(world.kind !== 'simulation' && {
+      passesChecks: (stack: Stack, logicalId: string) => passesChecks(world, stack, logicalId),
+    }),
     isAbsentOnAws: (stack: Stack) => findAssumedResources(world, stack)?.isAbsentOnAws === true,
     findOutsideExporter: (stack: Stack, name: string) =>
       asString(

@@ -1,4 +1,5 @@
 import { addMs, reportWait } from '../../base/common/index.ts';
+import { hasWaitingTask } from '../../base/store/index.ts';
 import {
   interruptOperation,
   listActiveStacks,
@@ -24,6 +25,7 @@ import type { DeploymentWatches } from '../containers/watcher.ts';
 import type { OperationOutcome } from '../outcomes/stack-outcome.ts';
 import { listStackServices } from '../outcomes/stack-services.ts';
 import type { Progress } from '../requests/index.ts';
+import type { WatchSession } from '../requests/operations.ts';
 import {
   type FunctionFiles,
   type FunctionRunner,
@@ -55,7 +57,7 @@ export interface RunnerOptions extends WatchOptions {
   readonly hasManyStacks?: boolean;
   /** The account is discarded afterward, so Ctrl-C abandons an operation that takes real time. */
   readonly ephemeral?: boolean;
-  readonly watchSession?: { readonly isInPlace: boolean };
+  readonly watchSession?: Pick<WatchSession, 'isInPlace' | 'onObserving'>;
   /** The command removes the data that policies keep. */
   readonly volumes?: boolean;
   /** Forward container output. */
@@ -162,7 +164,9 @@ export function createRunner(
     allowSkip() {
       skippable += 1;
       listen('predicting the AWS outcome from the observations so far');
+      const end = options.watchSession?.onObserving?.(() => !!stateDir && hasWaitingTask(stateDir));
       return () => {
+        end?.();
         skippable -= 1;
         listen(defaultEffect);
       };

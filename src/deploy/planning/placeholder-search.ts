@@ -7,6 +7,7 @@ import {
   isErrorFinding,
   omitSuffixes,
 } from '../../base/findings/index.ts';
+import { identifyContent } from '../targets/stack-content.ts';
 import type { StackTarget } from '../targets/targets.ts';
 import { createVariants, matchBy, type Variants } from '../variants/variants.ts';
 import type { LinkedTarget } from './parameter-sources.ts';
@@ -106,7 +107,7 @@ async function searchFailedStacks(
     if (errors.every((error) => stack.seen.has(identifyProblem(error)))) continue;
     for (const error of errors) stack.seen.add(identifyProblem(error));
     const surveys = search.survey(targets);
-    if (surveys.every(({ choices }) => choices.length === 0)) break;
+    if (surveys.every((one) => one.listChoices().choices.length === 0)) break;
     if (listSuspects(errors, surveys).length === 0) continue;
     needs ??= listNeededStacks(surveys);
     const needed = needs[stack.index] ?? new Set();
@@ -174,15 +175,7 @@ function identifyInputs(
     )
   )
     return undefined;
-  const inputs = used.map(({ target }) => {
-    // Each revision has its files in another directory.
-    const { template, files, origins, profiles = {}, projectBuilds, ...others } = target;
-    const images = Object.entries(profiles).map(([image, { origin, ...profile }]) => [
-      image,
-      profile,
-    ]);
-    return [template.body, files.substitutions, files.world, images, others];
-  });
+  const inputs = used.map(({ target }) => identifyContent(target));
   return computeDigest(
     'sha256',
     JSON.stringify([stackName, retries, errors.map(identifyProblem), inputs]),

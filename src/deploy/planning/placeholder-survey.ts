@@ -21,9 +21,15 @@ export interface Survey {
   readonly tree: readonly OrderedStack[];
   /** By stack name. */
   readonly models: ReadonlyMap<string, StackModel>;
-  /** Listing the alternatives of each value takes longer than the rest, so it waits for a reader. */
-  readonly choices: readonly PlaceholderChoice[];
   readonly unknowns: readonly UnknownValue[];
+  /** Listing the alternatives of each value takes longer than the rest, so only a search asks for them. */
+  listChoices(): Choices;
+}
+
+interface Choices {
+  readonly choices: readonly PlaceholderChoice[];
+  /** Unlike those of the survey, their origins include the tokens that a choice replaces. */
+  readonly models: Survey['models'];
 }
 
 /** Surveys stacks that are deployed together, in their order. */
@@ -37,7 +43,10 @@ export function createSurveyor(toArguments: (target: StackTarget) => PlanArgumen
   return (targets) => {
     const surveys: Survey[] = [];
     for (const target of targets) {
-      const survey = known.get(target) ?? createSurvey(toArguments(target), [...surveys]);
+      const survey = known.get(target) ?? {
+        target,
+        ...createSurvey(toArguments(target), [...surveys]),
+      };
       known.set(target, survey);
       surveys.push(survey);
     }
@@ -45,16 +54,11 @@ export function createSurveyor(toArguments: (target: StackTarget) => PlanArgumen
   };
 }
 
-function createSurvey(planned: PlanArguments, earlier: readonly Survey[]): Survey {
-  let choices: Survey['choices'] | undefined;
-  return {
-    ...surveyStack(planned, earlier, false),
-    target: planned[2],
-    get choices() {
-      choices ??= surveyStack(planned, earlier, true).choices;
-      return choices;
-    },
-  };
+function createSurvey(planned: PlanArguments, earlier: readonly Survey[]): Omit<Survey, 'target'> {
+  let listed: Choices | undefined;
+  const { choices, ...survey } = surveyStack(planned, earlier, false);
+  const listChoices = (): Choices => (listed ??= surveyStack(planned, earlier, true));
+  return { ...survey, listChoices };
 }
 
 /** What an earlier stack provides is no placeholder. */
@@ -62,7 +66,7 @@ function surveyStack(
   [world, registry, target, options]: PlanArguments,
   earlier: readonly Survey[],
   listsChoices: boolean,
-): Omit<Survey, 'target'> {
+): Omit<Survey, 'target' | 'listChoices'> & Choices {
   const pending = createPendingOutputs();
   for (const stack of earlier.flatMap(({ tree }) => tree))
     addPending(pending, stack.target, listOutputNames(stack.compiled));

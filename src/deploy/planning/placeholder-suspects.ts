@@ -53,7 +53,7 @@ function findSuspects(error: Finding, surveys: readonly Survey[]): readonly Susp
   const { logicalId, where, title, evidence } = error;
   const targets = surveys.map(({ target }) => target);
   const root = findRootName(error.stackName, targets);
-  const models = new Map(surveys.flatMap((survey) => [...survey.models]));
+  const models = new Map(surveys.flatMap((survey) => [...survey.listChoices().models]));
   const stackName = findSurveyedName(
     error,
     surveys.find(({ target }) => target.stackName === root),
@@ -68,7 +68,7 @@ function findSuspects(error: Finding, surveys: readonly Survey[]): readonly Susp
   ];
   const text = [title, ...evidence.map((item) => item.text)].join('\n');
   return surveys.flatMap((survey, position) =>
-    survey.choices.flatMap((choice): Suspect | [] => {
+    survey.listChoices().choices.flatMap((choice): Suspect | [] => {
       const { input, value, isWritten, isClosed } = choice;
       const isOwn = survey.target.stackName === root;
       const isChoice = (one: TracedInput): boolean =>

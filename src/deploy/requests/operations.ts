@@ -75,6 +75,12 @@ interface RolloutOptions extends OperationOptions {
 /** Options for `deploy`. */
 /** @internal What the runs of one `deploy --watch` share. */
 export interface WatchSession {
+  /**
+   * Called when only the observation period is left. Returns a function to call at its end.
+   *
+   * @param hasTask - Whether a one-off task needs the state, or still has it
+   */
+  onObserving?(hasTask: () => boolean): () => void;
   /** Whether a new version gets all requests once it serves. */
   readonly isInPlace: boolean;
   /** The changed files since the previous run, if each is a source of an image and of no asset. */

@@ -35,7 +35,7 @@ interface Budget {
  * while all optional work is below a `share` of the deciding work (`docs/reference/pull-request-check.md#the-limit-on-searches`).
  */
 const LIMITS = {
-  repair: { total: 2500, share: 1 / 2 },
+  repair: { total: 2000, share: 1 / 2 },
   warning: { total: 1000, share: 1 / 4 },
   aside: { total: 600, share: 0 },
 } as const satisfies Record<Gain, unknown>;

@@ -2,7 +2,7 @@ import { pruneInactive } from '../../aws/ecs/index.ts';
 import { type Environment, type OperationId, UserError } from '../../base/common/index.ts';
 import { findPackageRoot } from '../../base/data/index.ts';
 import type { EventRecord } from '../../base/events/index.ts';
-import type { Store, Unlock } from '../../base/store/index.ts';
+import type { LockRequest, Store, Unlock } from '../../base/store/index.ts';
 import { findStack } from '../../cloudformation/engine/index.ts';
 import { openRegistry, type Registry } from '../../cloudformation/schemas/index.ts';
 import { BACKENDS, getTraits } from '../../runtime/backends/backends.ts';
@@ -40,7 +40,8 @@ export interface Transaction {
   readonly worlds: readonly World[];
 }
 
-type LockOptions = Pick<Progress, 'note'> & { readonly lockTimeoutMs: number };
+type LockOptions = Pick<Progress, 'note'> &
+  Pick<LockRequest, 'isTask'> & { readonly lockTimeoutMs: number };
 
 /** Runs `work` while holding the store's lock. */
 export async function runTransaction<T>(
@@ -68,10 +69,11 @@ export function openTransaction(workspace: Workspace, loaded: readonly World[]):
 export function lockStore(
   store: Store<World>,
   command: string,
-  { lockTimeoutMs, note }: LockOptions,
+  { lockTimeoutMs, note, isTask }: LockOptions,
 ): Promise<Unlock> {
   return store.lock({
     command,
+    isTask,
     timeoutMs: lockTimeoutMs,
     onWait: ({ command, pid }) => note?.(`Waiting for "${command}" (process ${pid}) to finish`),
   });

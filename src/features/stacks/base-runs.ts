@@ -41,6 +41,7 @@ import { createEcsContext, listBaseSecrets, listTaskFaults } from '../../runtime
 import { type BaseAccount, deployBase, type omitInvalid } from './deploy-base.ts';
 import { deployEachStack } from './deploy-each-stack.ts';
 import { identifySimulation } from './reuse-key.ts';
+import { type DeploySome, deployOnShared, getDeployedBases } from './shared-stacks.ts';
 
 /** Inputs of a deployment that were already read. */
 export interface OpenedInputs extends Targets {
@@ -166,13 +167,19 @@ async function deployVersion(
   // A base has the same placeholders whether it is deployed or examined.
   const { purpose, ...either } = options;
   const inputsKey = identifySimulation({ ...either, predict: true }, [stacks], { scenario });
-  const outcome = await run(
-    reuseWork(`placeholders ${inputsKey}`, (): PlaceholderMemory => ({}), cacheOwner),
-  );
-  const store = isDeployed ? forkMemoryStore(workspace.store) : undefined;
+  const search = reuseWork(`placeholders ${inputsKey}`, (): PlaceholderMemory => ({}), cacheOwner);
+  const bases = getDeployedBases(identifySimulation(options, [], { scenario }), cacheOwner);
+  const deploySome: DeploySome = (account, some, memory) =>
+    deploy(account, request, { stacks: some, scenario, notes: [], search: memory });
+  const added = isDeployed
+    ? await deployOnShared(workspace, { stacks, search }, bases, deploySome)
+    : undefined;
+  const { workspace: account, outcome } = added ?? { workspace, outcome: await run(search) };
+  if (!added) bases.whole.push({ stacks, search });
+  const store = isDeployed ? forkMemoryStore(account.store) : undefined;
   if (!outcome.interrupted)
     addCached<ReusableBase>(key, { outcome, store, containers: new Map(containers) }, cacheOwner);
-  return { workspace, outcome };
+  return { workspace: account, outcome };
 }
 
 export async function updateAccount(

@@ -96,7 +96,9 @@ export async function planWithPlaceholders(
 }
 
 function mayHaveChoices(surveys: readonly Survey[]): boolean {
-  return surveys.some((one) => one.unknowns[0]) || surveys.some((one) => one.choices[0]);
+  return (
+    surveys.some((one) => one.unknowns[0]) || surveys.some((one) => one.listChoices().choices[0])
+  );
 }
 
 /** The revisions of a check mostly repeat the errors of a stack, and so its search. */

@@ -96,7 +96,7 @@ export interface TargetHistory {
 /** A task with what the configuration gives its containers. */
 export interface ConfiguredTask
   extends Required<Pick<ContainerTask, 'spec' | 'local'>>,
-    Pick<ContainerTask, 'isProbed'> {
+    Pick<ContainerTask, 'isProbed' | 'isFirst'> {
   /** Sentences for the result's assumptions. */
   readonly assumed: readonly string[];
 }

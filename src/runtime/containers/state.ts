@@ -324,6 +324,8 @@ export interface ContainerTask {
   look?: 'asked' | 'up';
   /** Set for a start outside a stack operation. A probe can make it healthy before a scheduled check. */
   readonly isProbed?: true;
+  /** Set for the first task of a new service. A probe can start the containers that wait for a healthy one. */
+  readonly isFirst?: true;
   /** The latest probe of each health check, by target group or container. */
   probes?: { readonly [check: string]: ProbeState };
   /** Set while a task of `check` has no health check, and only retries something that it lacks here. */

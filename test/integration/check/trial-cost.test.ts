@@ -189,7 +189,7 @@ test('the search for a cause does not update a stack that its edit cannot reach'
 test('a search that stops says so at its finding, and the printed --apply still works', (t) => {
   const invalid = { task: { Memory: { Ref: 'Missing' } } };
   const write = (...changes: LinkedService[]) =>
-    generateLinkedServices(4, (index) => [invalid, ...changes][index]);
+    generateLinkedServices(40, (index) => [invalid, ...changes][index]);
   const head = write(WRONG_SIZE, { service: { DesiredCount: -1 } });
   const directory = createRepository(t, write(), head);
   const args = ['check', '--base', 'HEAD', '--only-new'];

@@ -12,6 +12,8 @@ import { rehearse } from '../setup/rehearse.ts';
 
 /** A shorter build would end before the rehearsal. */
 const REHEARSAL_DELAY_MS = SECOND_MS;
+/** A database takes longer to start than any rehearsal. */
+const DATABASE = /AWS::(RDS|DocDB)::DB(Instance|Cluster)\b/;
 
 /**
  * No stack changes before its images are built, so a simulated rehearsal shows which servers the
@@ -30,10 +32,13 @@ export async function warmUp(
   const images = Object.assign({}, request.images, ...saved);
   const connection = await runner.connect(session);
   connection.warmUp?.({ images });
-  const isLong = await Promise.race([
-    Promise.allSettled([building]).then(() => false),
-    sleep(REHEARSAL_DELAY_MS, true, { ref: false }),
-  ]);
+  const hasDatabase = targets.some(({ template }) => DATABASE.test(template.text));
+  const isLong =
+    hasDatabase ||
+    (await Promise.race([
+      Promise.allSettled([building]).then(() => false),
+      sleep(REHEARSAL_DELAY_MS, true, { ref: false }),
+    ]));
   if (!isLong || listActiveStacks(session.world.engine).length > 0) return;
   const rehearsal = await rehearse(context, targets);
   if (rehearsal === undefined) return; // The deployment reports the rejection.

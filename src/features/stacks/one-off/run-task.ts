@@ -54,7 +54,7 @@ export async function runOneOffTask(
   selectMainContainer(selectTask(reader, input.target), input); // Before the lock creates a state directory.
   return runTransaction(
     workspace,
-    { ...DEFAULTS.common, ...input },
+    { ...DEFAULTS.common, ...input, isTask: true },
     `run ${input.target}`,
     async (tx) => {
       const selected = selectTask({ ...reader, worlds: tx.worlds }, input.target);

@@ -12,6 +12,7 @@ import { describeChoice, isUncertain } from '../project-text.ts';
 import { describeCoverage, ranNoContainer } from '../proof-text.ts';
 import { joinFirst, pluralize } from '../text.ts';
 import { SHOWN_CHANGES } from '../unchecked-changes.ts';
+import { failsCheck } from '../verdict-text.ts';
 import type { CheckOptions } from './problems.ts';
 
 const LABEL_WIDTH = NOT_CHECKED.length;
@@ -73,27 +74,46 @@ export function renderLimits(
   const hinted = hasError || itemsMax === 1 ? -1 : shown.findIndex((one) => one.hint);
   if (hinted >= 0) assumed.splice(hinted + 1, 0, `→ ${shown[hinted]?.hint}`);
   const total = shown.length + omitted;
+  const unused = describe(({ kind, chosen }) => kind !== 'file' && chosen === null);
+  const coverage = [describeCoverage(omitRequests(result)).unchecked.join('; ')].filter(Boolean);
+  const guesses = describe(isUncertain).map((text) => `guessed: ${text}`);
+  const values = names[0]
+    ? [`real values (placeholders for ${joinFirst(names, ITEMS_SHOWN)})`]
+    : [];
+  const isPassingChange = result.project && result.base && !failsCheck(result);
+  const items = isPassingChange
+    ? summarizePass([...unread, ...unused, ...differences], coverage, [
+        ...values,
+        ...(guesses[0] ? [pluralize(guesses.length, 'guessed input')] : []),
+        ...(total > 0 ? [pluralize(total, 'assumption')] : []),
+      ])
+    : [
+        ...unread,
+        ...take(unused, count),
+        ...coverage,
+        ...take(guesses, count),
+        ...values,
+        ...take(differences, count),
+        ...(isShort && total > 0 ? [`${pluralize(total, 'assumption')} (--verbose)`] : assumed),
+      ];
   return [
     ...describeInvestigation(result).flatMap(({ label, text }) => render(label, [text])),
-    ...render(NOT_CHECKED, [
-      ...unread,
-      ...take(
-        describe(({ kind, chosen }) => kind !== 'file' && chosen === null),
-        count,
-      ),
-      ...[describeCoverage(omitRequests(result)).unchecked.join('; ')].filter(Boolean),
-      ...take(
-        describe(isUncertain).map((text) => `guessed: ${text}`),
-        count,
-      ),
-      ...(names.length > 0
-        ? [`real values (placeholders for ${joinFirst(names, ITEMS_SHOWN)})`]
-        : []),
-      ...take(differences, count),
-      ...(isShort && total > 0 ? [`${pluralize(total, 'assumption')} (--verbose)`] : assumed),
-    ]),
+    ...render(NOT_CHECKED, items),
     ...(result.failedOnWarnings ? [] : renderNextStep(result, 'Next'.padEnd(LABEL_WIDTH), options)),
   ];
+}
+
+/**
+ * Fits a passing change into three rows. What the check supposes about the project is the same for
+ * each change, so it is only counted.
+ */
+function summarizePass(
+  skipped: readonly string[],
+  coverage: readonly string[],
+  supposed: readonly string[],
+): string[] {
+  const counts = supposed.length > 0 ? [`${supposed.join(', ')} (--verbose)`] : [];
+  return [...take(skipped, ITEMS_SHOWN - coverage.length - counts.length), ...coverage, ...counts];
 }
 
 function lacksFiles({ diagnosis }: ResultDocument): boolean {

@@ -126,6 +126,7 @@ export function configureTask(
     spec: { ...spec, containers: all.map(({ definition }) => definition) },
     local: Object.fromEntries(all.map(({ definition, local }) => [definition.name, local])),
     ...(world.holdsServices && { isProbed: true }),
+    ...(isFirstTask(world, spec) && { isFirst: true }),
     assumed: all.flatMap(({ assumed }) => assumed),
   };
 }
@@ -155,6 +156,13 @@ function listAddressSettings(
 }
 
 /** A one-off task has the entries of a service with the same task definition. */
+/** If an early start makes this task fail, the next one has the timing of AWS. */
+function isFirstTask({ accounts }: World, { owner, task }: WorkloadSpec): boolean {
+  const tasks = Object.values(accounts).flatMap((one) => Object.values(one?.ecs.tasks ?? {}));
+  const [first] = tasks.filter(({ service }) => service !== null && service === owner);
+  return first?.id === task;
+}
+
 function locateService(world: World, spec: WorkloadSpec) {
   const owner =
     spec.owner ??

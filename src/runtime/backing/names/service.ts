@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listDiscoveryNames, type TaskName } from '../../../aws/ecs/index.ts';
 import type { EnvironmentKey } from '../../../base/common/index.ts';
+import { isEcsServiceType } from '../../../base/common/index.ts';
 import {
   BackingError,
   type BackingService,
@@ -51,7 +52,7 @@ export function createNameService(backing: BackingContext): BackingService {
       const aliases = listDiscoveryNames(context, id);
       const usesConnect =
         owner && context.state.services[owner]?.request['serviceConnectConfiguration'];
-      if (usesConnect || listRelayedNames(task, env).length > 0)
+      if ((usesConnect || listRelayedNames(task, env).length > 0) && mayCreateMore(world))
         await sleep(CONCURRENT_RESOURCES_MS, undefined, { signal });
       const relays = listRelayedNames(task, env).map((name) => addRelay(task, env, name));
       return mergeTaskAdditions([{ aliases }, ...(await Promise.all(relays))]);
@@ -69,6 +70,19 @@ export function createNameService(backing: BackingContext): BackingService {
     },
     listNeeded: () => [...listRelayUses(world).keys()],
   };
+}
+
+/** Returns false once every operation only waits for services, which take longer than that. */
+function mayCreateMore({ engine }: World): boolean {
+  return Object.values(engine.stacks).some(({ operation, resources }) => {
+    const isWaiting = (id: string): boolean =>
+      isEcsServiceType(resources[id]?.type ?? '') &&
+      resources[id]?.status === 'CREATE_IN_PROGRESS' &&
+      !!resources[id].physicalId;
+    return (
+      operation && (operation.ready.length > 0 || !Object.keys(operation.inFlight).every(isWaiting))
+    );
+  });
 }
 
 function listRelayUses({ docker }: World): ReadonlyMap<string, RelayUse> {

@@ -5,7 +5,7 @@ import { listDefiniteCodes, matchesStatusCode } from '../../../base/common/index
 import type { ContainerStepContext } from '../context.ts';
 import type { ContainerTask, DiscoveredImageFacts } from '../state.ts';
 import { isOmitted } from '../state.ts';
-import { handleContainerHealth } from '../tasks/container-lifecycle.ts';
+import { handleContainerHealth, startReadyContainers } from '../tasks/container-lifecycle.ts';
 import type { ProbeFailure } from './state.ts';
 
 /** A status code that describes the request, or a program that the image lacks. */
@@ -83,4 +83,5 @@ export function recordProbe(
   // One success makes a new container healthy. Only the daemon's schedule makes it unhealthy.
   if (task.isProbed && failure === undefined && task.containers[check]?.healthStatus === 'UNKNOWN')
     handleContainerHealth(context, task, check, { status: 'HEALTHY', output: '' });
+  else if (task.isFirst && task.phase === 'up') startReadyContainers(context, task);
 }

@@ -23,7 +23,13 @@ import { recordFailure } from './failures.ts';
 import { beginTaskShutdown, failTaskStart, recordExit } from './lifecycle.ts';
 
 export function startReadyContainers(context: ContainerStepContext, task: ContainerTask): void {
-  for (const [container, failure] of iterateUnblocked(task.spec.containers, task.containers)) {
+  // Only the scheduled check makes a task healthy or ends a timeout, and only an essential container stops it.
+  const isAhead = ({ name, essential, startTimeoutSeconds }: ContainerDefinition): boolean => {
+    const probe = task.isFirst && task.probes?.[name];
+    return !!probe && !probe.failure && essential && startTimeoutSeconds === undefined;
+  };
+  const unblocked = iterateUnblocked(task.spec.containers, task.containers, isAhead);
+  for (const [container, failure] of unblocked) {
     if (failure === undefined) {
       getContainerState(task, container.name).status = 'starting';
       context.request({ type: 'start-container', task: task.spec.task, container: container.name });
