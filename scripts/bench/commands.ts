@@ -15,6 +15,7 @@ import {
 import {
   commitDirectory,
   createLinkedService,
+  createManyServices,
   removeAddress,
   WEB_SERVICE,
   write,
@@ -85,6 +86,25 @@ export function measureHistory(runs = 5): void {
   const { stderr } = spawnSync(program, args, { cwd, env, encoding: 'utf8' });
   for (const [, counts] of stderr.matchAll(/^OVERCAST-CFN \d+: (.*)$/gm))
     console.log(`  work: ${counts}`);
+}
+
+/** Compares the check of one wrong port in a large stack with that of a harmless edit. */
+export function measureFault(runs = 5): void {
+  const prepare = (
+    edit: (text: string) => string,
+    exitCodes: readonly number[],
+  ): (() => Sample) => {
+    const cwd = createDirectory();
+    write(cwd, 'web.yml', createManyServices(40, String));
+    commitDirectory(cwd);
+    write(cwd, 'web.yml', createManyServices(40, edit));
+    return () => measureCommand(toCli('check --base HEAD --only-new'), { cwd, exitCodes });
+  };
+  const closePort = (text: string): string =>
+    renameStream(text).replaceAll(/(?<=(From|To)Port: )80/g, '81');
+  const [sound, wrong] = ['a harmless edit', 'a wrong port'];
+  const cases = { [sound]: prepare(renameStream, [0]), [wrong]: prepare(closePort, [FAILED, 3]) };
+  measureInTurns('One stack of 40 services', runs, cases)(wrong, sound);
 }
 
 function prepareDeploy(tasks: number): () => Sample {

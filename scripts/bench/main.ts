@@ -4,7 +4,13 @@ import assert from 'node:assert/strict';
 import { availableParallelism, cpus } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { measureCommands, measureExplain, measureHistory, measureSizes } from './commands.ts';
+import {
+  measureCommands,
+  measureExplain,
+  measureFault,
+  measureHistory,
+  measureSizes,
+} from './commands.ts';
 import { measureDailyWork, measureShop, measureStarts } from './docker.ts';
 import { emptyCodeCache } from './harness.ts';
 import { measureWatch } from './watch.ts';
@@ -13,6 +19,7 @@ const PARTS: Record<string, (runs?: number, other?: string) => void | Promise<vo
   commands: measureCommands,
   sizes: measureSizes,
   history: measureHistory,
+  fault: measureFault,
   explain: measureExplain,
   docker: measureStarts,
   shop: measureShop,

@@ -80,3 +80,22 @@ const RETIRED_FUNCTION = `  Report:
     Type: AWS::Lambda::Function
     Properties: { Runtime: nodejs12.x, Handler: index.run, Role: 'arn:aws:iam::000000000000:role/report', Code: { ZipFile: x } }
 `;
+
+/** Returns one template whose services share a network and a load balancer. */
+export function createManyServices(count: number, edit: (text: string) => string): string {
+  const findBlock = (id: string): string =>
+    new RegExp(`^  ${id}:\\n(?:    .*\\n)+`, 'm').exec(WEB_SERVICE)?.[0] ?? '';
+  const ids = ['TaskSecurityGroup', 'TargetGroup', 'Listener', 'TaskDefinition', 'Service'];
+  const names = new RegExp(`(?<=^  |!Ref |DependsOn: )(${ids.join('|')})\\b`, 'gm');
+  const copies = Array.from({ length: count - 1 }, (_, index) =>
+    ids
+      .map(findBlock)
+      .join('')
+      .replace(names, `$1${index}`)
+      .replace('Balancer\n      Port: 80', `Balancer\n      Port: ${8000 + index}`),
+  );
+  return WEB_SERVICE.replace('ToPort: 80, CidrIp', 'ToPort: 9000, CidrIp').replace(
+    /^Outputs:/m,
+    `${copies.with(0, edit(copies[0] ?? '')).join('')}$&`,
+  );
+}

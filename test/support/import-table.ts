@@ -59,9 +59,9 @@ const EXTRA_ENTRIES = [
 const PROJECT_READERS = /^(input|deploy|features\/check)\//;
 /** The code whose paths can reach output. The command line of a CDK app needs native ones. */
 const PATH_WRITERS = /^(input|deploy(?!\/targets\/cdk\/)|features)\//;
-/** These read standard input, evidence, state, AWS settings, or the saved packages for a base. */
+/** These read standard input, evidence, state, AWS settings, or the saved files and packages for a base. */
 const OTHER_READERS =
-  /\/(evidence-reader|data-volumes|cdk\/environment|work-tree-(copy|revision)|locks\/(changed-locks|own-packages)|base-(ignored-files|installation|packages))\.ts$/;
+  /\/(evidence-reader|data-volumes|cdk\/environment|git-deferred-files|work-tree-(copy|revision)|locks\/(changed-locks|own-packages)|base-(ignored-files|installation|packages))\.ts$/;
 const WRITE_FUNCTION = /^(mkdir|rm|writeFile|copyFile|symlink)Sync$/;
 const COMMANDS = 'features/index.ts';
 
