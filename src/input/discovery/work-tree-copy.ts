@@ -48,7 +48,7 @@ export interface WorkTreeCopy {
 }
 
 /** By its original, each `node_modules` that one revision has copied, and to which the others link. */
-export type CopiedPackages = Map<string, WorkTreeCopy>;
+export type CopiedPackages = Map<string, { readonly owner: WorkTreeCopy; readonly atMs: number }>;
 
 const SKIPPED = /[\\/](\.git|node_modules[\\/]\.cache)$/;
 /** Launchers, editable installs and the records of package managers hold absolute paths. */
@@ -92,8 +92,9 @@ export async function copyToBase(copy: WorkTreeCopy, source: string): Promise<vo
   copy.copied.add(source);
   const target = toBasePath(copy, source);
   mkdirSync(dirname(target), { recursive: true });
-  const owner = copy.shared?.get(source);
-  if (owner && isFree(target)) return linkPackages(copy, owner, source);
+  const { owner, atMs = 0 } = copy.shared?.get(source) ?? {};
+  if (owner && isFree(target) && !hasWrites(toBasePath(owner, source), atMs))
+    return linkPackages(copy, owner, source);
   const referenced = new Set<string>();
   const entry = lstatSync(source);
   const isPackages = basename(source) === 'node_modules' && entry.isDirectory() && isFree(target);
@@ -101,7 +102,16 @@ export async function copyToBase(copy: WorkTreeCopy, source: string): Promise<vo
   for (const path of referenced) copy.referenced.add(path);
   // Each revision has its own version of a linked package.
   const isClosed = referenced.values().every((one) => isInside(source, one));
-  if (isPackages && isClosed) copy.shared?.set(source, copy);
+  if (isPackages && isClosed) copy.shared?.set(source, { owner: copy, atMs: Date.now() + 1 });
+}
+
+/** Whether an app has changed its packages, which another revision must not see. */
+function hasWrites(directory: string, sinceMs: number): boolean {
+  return readdirSync(directory, { withFileTypes: true }).some((entry) => {
+    const path = directory + sep + entry.name;
+    if (SKIPPED.test(path)) return false;
+    return lstatSync(path).ctimeMs > sinceMs || (entry.isDirectory() && hasWrites(path, sinceMs));
+  });
 }
 
 function linkPackages(copy: WorkTreeCopy, owner: WorkTreeCopy, source: string): void {

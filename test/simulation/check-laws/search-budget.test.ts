@@ -72,3 +72,36 @@ test('the ancestors of a base share the deployment of the stack that they leave 
   assert.ok(many[1] > few[1], `the history is replayed: ${few}, ${many}`);
   assert.equal(many[0], few[0]);
 });
+
+test('an ancestor does not get the packages that a later app has overwritten', (t) => {
+  const log = join(createTempDir(t), 'keys.log');
+  const overwrite = `fs.appendFileSync(${JSON.stringify(log)}, require('key') + ' ');
+    fs.writeFileSync(require.resolve('key'), 'module.exports = "other"')`;
+  const write = (key: string) => createApp(`require('key') + '${key}'`, overwrite);
+  const directory = createRepository(t, write('a'));
+  writeFiles(directory, { 'node_modules/key/index.js': 'module.exports = "id"' });
+  commit(directory, write('b'));
+  writeFiles(directory, write('c'));
+  overcastJson(CHECK, directory);
+  assert.equal(readFileSync(log, 'utf8'), 'id id ');
+});
+
+test('an error in a new resource does not hide what the repair beside it loses', (t) => {
+  const write = (name: string, task = {}, others = {}) => {
+    const key = { AttributeName: 'id' };
+    const Properties = {
+      TableName: name,
+      BillingMode: 'PAY_PER_REQUEST',
+      KeySchema: [{ ...key, KeyType: 'HASH' }],
+      AttributeDefinitions: [{ ...key, AttributeType: 'S' }],
+    };
+    const resources = { Table: { Type: 'AWS::DynamoDB::Table', Properties }, ...others };
+    return generateLinkedServices(1, () => ({ task, resources }));
+  };
+  const directory = createRepository(t, write('orders'));
+  commit(directory, write('orders-2', { Cpu: '1024' }));
+  const Queue = { Type: 'AWS::SQS::Queue', Properties: { VisibilityTimeout: 99_999 } };
+  writeFiles(directory, write('orders-2', {}, { Queue }));
+  const codes = overcastJson(CHECK, directory).result.diagnosis.map(({ code }) => code);
+  assert.ok(codes.includes('BASE-FAILED') && codes.includes('DATA-LOSS'), codes.join());
+});

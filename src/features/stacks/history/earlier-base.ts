@@ -141,8 +141,11 @@ async function suspectRollback(attempt: Attempt, change: GroupChange): Suspicion
   ];
   const commits = blocked.length > 0 ? change.ancestors.list(change.hasApp) : [];
   const effect = commits.length > 0 ? await weighHistory(attempt, change) : 'exit code';
-  if (effect === 'nothing') return undefined;
-  if (effect === 'findings' && !hasRoomForHistory(blocked, change)) return 'skipped';
+  if (effect === 'nothing' || (effect === 'findings' && !hasRoomForHistory(blocked, change))) {
+    // The rest of the change can still repair an update that has failed.
+    const doubt = await suspectPendingLoss(attempt, change);
+    return doubt ?? (effect === 'findings' ? 'skipped' : undefined);
+  }
   // A fault that the base was deployed with can be older than its last update.
   const hasOldFault = outcome.result.diagnosis.some(isBaseNote);
   const last =

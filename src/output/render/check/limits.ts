@@ -17,6 +17,7 @@ import type { CheckOptions } from './problems.ts';
 
 const LABEL_WIDTH = NOT_CHECKED.length;
 const ITEMS_SHOWN = 3;
+const PASS_ITEMS_SHOWN = 6;
 /** A user of the printed URLs notices these differences, so even a short result has them. */
 const URL_DIFFERENCE = / (runs locally without|has no local URL:|does not forward requests:) /;
 
@@ -80,12 +81,14 @@ export function renderLimits(
   const values = names[0]
     ? [`real values (placeholders for ${joinFirst(names, ITEMS_SHOWN)})`]
     : [];
+  const own = shown.flatMap(({ text }) => (namesChanged(text, result) ? markAssumption(text) : []));
+  const others = total - own.length;
   const isPassingChange = result.project && result.base && !failsCheck(result);
   const items = isPassingChange
-    ? summarizePass([...unread, ...unused, ...differences], coverage, [
+    ? summarizePass([...unread, ...own, ...unused, ...differences], coverage, [
         ...values,
         ...(guesses[0] ? [pluralize(guesses.length, 'guessed input')] : []),
-        ...(total > 0 ? [pluralize(total, 'assumption')] : []),
+        ...(others > 0 ? [pluralize(others, own[0] ? 'other assumption' : 'assumption')] : []),
       ])
     : [
         ...unread,
@@ -113,7 +116,21 @@ function summarizePass(
   supposed: readonly string[],
 ): string[] {
   const counts = supposed.length > 0 ? [`${supposed.join(', ')} (--verbose)`] : [];
-  return [...take(skipped, ITEMS_SHOWN - coverage.length - counts.length), ...coverage, ...counts];
+  const general = [...coverage, ...counts];
+  if (skipped.length + general.length <= ITEMS_SHOWN) return [...skipped, ...general];
+  const shown = take(skipped, PASS_ITEMS_SHOWN);
+  const half = Math.ceil(shown.length / 2);
+  return [shown.slice(0, half), shown.slice(half), general]
+    .filter((row) => row.length > 0)
+    .map((row) => row.join('; '));
+}
+
+/** Whether an assumption names a resource that the update has touched. */
+function namesChanged(text: string, { stacks }: ResultDocument): boolean {
+  const words = new Set(text.match(/\w+/g));
+  return stacks.some(({ events, stackName }) =>
+    events.some(({ logicalId }) => logicalId !== stackName && words.has(logicalId)),
+  );
 }
 
 function lacksFiles({ diagnosis }: ResultDocument): boolean {

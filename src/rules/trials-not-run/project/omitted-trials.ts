@@ -7,7 +7,8 @@ const CONDITIONS_SHOWN = 3;
 export function reportOmittedTrials(
   omitted: readonly ReadonlyMap<string, string>[],
 ): readonly Report[] {
-  const [stackName] = omitted.flatMap((one) => [...one.keys()]);
+  // A trial also has the stacks that its own needs, which come first.
+  const stackName = [...(omitted[0]?.keys() ?? [])].at(-1);
   if (stackName === undefined) return [];
   const conditions = [...new Set(omitted.flatMap((one) => [...one.values()]))];
   const shown = conditions.slice(0, CONDITIONS_SHOWN).map((text) => `"${text}"`);
@@ -18,7 +19,7 @@ export function reportOmittedTrials(
     stackName,
     logicalId: null,
     where: null,
-    title: 'The update was not tried under every condition',
+    title: `The update was not tried under every condition, such as ${shown[0]}. To try all, add --verbose`,
     hint: `Not tried: ${shown.join(', ')}${more > 0 ? ` and ${more} more` : ''}. These trials cannot change the exit code. To run them, add --verbose.`,
     evidence: [],
   });
