@@ -39,6 +39,7 @@ export function toRequestProblem(logicalId: LogicalId, error: RuleViolation): Li
     message,
     title: message,
     ...toHelp(error),
+    ...(error.symptom && { symptom: error.symptom }),
     ...toCreationData(error),
   };
   if (value === undefined) return problem;

@@ -141,7 +141,7 @@ export function hasWarningFix({ remedies = [] }: Finding): boolean {
   return remedies.some(({ succeedsIf }) => succeedsIf === 'fewer-findings');
 }
 
-/** Returns the spelling to try as a fix. A generated template is never corrected. */
+/** @internal Returns the spelling to try as a fix. A generated template is never corrected. */
 export function findSpelling({
   meant,
   constructPath,

@@ -3,10 +3,10 @@
 import { getPolicy } from '../../rules/index.ts';
 import type { Finding } from './finding.ts';
 
-/** Returns the words in which AWS reports a finding, or will report it. */
-export function findAwsWords(finding: Finding): string | undefined {
-  const { message, symptom, title } = finding;
-  return message ?? symptom?.error ?? (getPolicy(finding).title === 'aws' ? title : undefined);
+/** Lists the words in which AWS reports a finding, or will report it. */
+export function listAwsWords(finding: Finding): readonly string[] {
+  const { message = [], symptom, title } = finding;
+  return [message, symptom?.error ?? [], getPolicy(finding).title === 'aws' ? title : []].flat();
 }
 
 interface Described extends Pick<Finding, 'title' | 'hint'> {

@@ -14,7 +14,7 @@ export function canDeferFiles(): boolean {
 }
 
 /**
- * Returns a function that ends the deferral, or undefined if the file must be written now.
+ * @internal Returns a function that ends the deferral, or undefined if the file must be written now.
  *
  * @param paths - The absolute names of the file, with and without links
  */
@@ -32,11 +32,12 @@ export function deferFile(paths: readonly string[], file: DeferredFile): (() => 
   };
 }
 
+/** @internal */
 export function listDeferred(directory: string): readonly DeferredFile[] {
   return [...(findFolder(directory)?.values() ?? [])];
 }
 
-/** A file that cannot be served is written, so that the file system answers. */
+/** @internal A file that cannot be served is written, so that the file system answers. */
 export function findDeferred(path: string): DeferredFile | undefined {
   if (!getContext().deferred?.size || path === '') return undefined;
   const name = basename(path);

@@ -10,6 +10,7 @@ import type {
   JsonValue,
   Path,
   RandomState,
+  Symptom,
 } from '../../base/common/index.ts';
 import type { HandlerRequest, ResourceProvider } from '../schemas/index.ts';
 import type { AttributeContext, HandlerContext, ProviderContext } from './context.ts';
@@ -136,6 +137,8 @@ export interface ResourceFailure {
 export interface RuleViolation extends ResourceFailure, Help {
   /** Another property whose change can bring the violation about. */
   readonly otherProperty?: string;
+  /** What AWS has answered, if `message` has our own words. */
+  readonly symptom?: Symptom;
   /** Stacks deploy with the value, and no source reports a failure. */
   readonly isTolerated?: true;
   /** The property to change, relative to `Properties`. */

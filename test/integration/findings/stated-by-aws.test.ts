@@ -93,7 +93,7 @@ test('a predicted message confirms a missing key of a secret only if AWS names t
     code: 'TASK-LACKS',
     severity,
     title: '',
-    hint: 'ECS reports "did not contain json key".',
+    symptom: { error: 'did not contain json key' },
     evidence: [{ source: 'task', text: `retrieved secret did not contain json key ${key}` }],
   });
   const confirms = (key: string) =>

@@ -30,12 +30,13 @@ function referToCapacityProviders(operation: string): NameReference {
  * https://dev.to/aws-builders/amazon-ecs-express-mode-from-an-iac-perspective-294i
  */
 function findClusterArn({ Cluster = '' }: JsonObject): readonly RuleViolation[] {
+  const error = 'Unexpected number of separators';
   return rejectIf(
     /^(\{"Fn::(Sub|Join)":[[",]*)?"arn:|^\{"Fn::GetAtt":.*[."]Arn"/.test(JSON.stringify(Cluster)),
     'An Express service names its cluster by ARN',
     ['Cluster'],
-    'The documentation allows an ARN, but deployments have failed with "Unexpected number of separators". Use the name of the cluster for a new service.',
-  );
+    `The documentation allows an ARN, but deployments have failed with "${error}". Use the name of the cluster for a new service.`,
+  ).map((violation) => ({ ...violation, symptom: { error } }));
 }
 
 const OPTION_PATH = ['ManagedInstancesProvider', 'InstanceLaunchTemplate', 'CapacityOptionType'];

@@ -1,7 +1,7 @@
 // Joins the findings of `check` that fit the evidence with the findings of the evidence itself.
 
 import { particularCause } from '../../../analysis/diagnosis/index.ts';
-import { type Finding, findAwsWords, isErrorFinding } from '../../../base/findings/index.ts';
+import { type Finding, isErrorFinding, listAwsWords } from '../../../base/findings/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import {
   findOwningStack,
@@ -112,7 +112,7 @@ function replacesSymptom({ fault, support }: RankedFinding, symptom: Finding): b
   if (predictsMessage(fault, symptom)) return true;
   if (isTaskFault(fault)) return isSilent || toSymptomCode(symptom) === toSymptomCode(fault);
   // One validation can report several faults.
-  const messages = [findAwsWords(symptom) ?? '', ...symptom.evidence.map(({ text }) => text)];
+  const messages = [...listAwsWords(symptom), ...symptom.evidence.map(({ text }) => text)];
   return isSilent || messages.some((text) => compareRejection(fault, text) === 'confirmed');
 }
 

@@ -6,7 +6,7 @@ import {
   unknownMessage,
 } from '../../../analysis/diagnosis/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
-import { findAwsWords, hasTrait, isErrorFinding } from '../../../base/findings/index.ts';
+import { hasTrait, isErrorFinding, listAwsWords } from '../../../base/findings/index.ts';
 import { findOutputCause, SYMPTOM } from '../../../base/messages/index.ts';
 import { CUT_SHORT } from '../paste-advice.ts';
 import { findPrintedError, isTaskFault, readDetails, toSymptomCode } from './symptoms.ts';
@@ -33,7 +33,7 @@ export function statesCause(finding: Finding): boolean {
     return !SYMPTOM_ANSWER.test(readDetails(finding).answer ?? '');
   if (hasTrait(code, 'symptom')) return false;
   if (isTaskFault(finding)) return true;
-  const reason = cause?.reason ?? findAwsWords(finding);
+  const reason = cause?.reason ?? listAwsWords(finding).find(Boolean);
   // Our own words name a cause.
   if (reason === undefined) return true;
   return (

@@ -6,10 +6,10 @@ import { findErrorLines, omitUndefined } from '../../../base/common/index.ts';
 import { isFailureKind } from '../../../base/events/index.ts';
 import type { Finding, FindingCode } from '../../../base/findings/index.ts';
 import {
-  findAwsWords,
   getPolicy,
   hasTrait,
   isErrorFinding,
+  listAwsWords,
   listMentions,
 } from '../../../base/findings/index.ts';
 import {
@@ -158,7 +158,7 @@ function listOutput({ evidence }: Finding): readonly string[] {
 
 export function readDetails(finding: Finding, messages: readonly string[] = []): Details {
   const code = toSymptomCode(finding);
-  const text = [...messages, joinEvidence(finding), findAwsWords(finding)].join('\n');
+  const text = [...messages, joinEvidence(finding), ...listAwsWords(finding)].join('\n');
   const stated = formatSymptom(finding);
   const omitted = [
     code !== 'TASK-LACKS' && 'missing',
@@ -296,7 +296,7 @@ export function quotesMessage(text: string, message: string): boolean {
 /** Compares a fault for which AWS rejects a request with the reason that it gave. */
 export function compareRejection(fault: Finding, reason: string): Support {
   const { code, evidence, where } = fault;
-  const predicted = [findAwsWords(fault) ?? [], evidence.map(({ text }) => text)].flat();
+  const predicted = [...listAwsWords(fault), ...evidence.map(({ text }) => text)];
   // A paste can lack the advice at the end of a message.
   const shortened = predicted.map((text) => text.replace(/\. (See|Please|For more) .*/s, ''));
   if (shortened.some((text) => quotesMessage(reason, text))) return 'confirmed';
