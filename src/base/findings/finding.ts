@@ -1,6 +1,7 @@
 import type { FindingCode, FindingData } from '../../rules/index.ts';
 import type {
   EpochMs,
+  Help,
   JsonValue,
   LogicalId,
   NetworkHop,
@@ -141,12 +142,12 @@ export function hasWarningFix({ remedies = [] }: Finding): boolean {
   return remedies.some(({ succeedsIf }) => succeedsIf === 'fewer-findings');
 }
 
-/** @internal Returns the spelling to try as a fix. A generated template is never corrected. */
+/** Returns the spelling to try as a fix. A generated template is never corrected. */
 export function findSpelling({
   meant,
   constructPath,
   severity,
-}: Pick<Finding, 'meant' | 'constructPath' | 'severity'>): string | undefined {
+}: Pick<Finding, 'constructPath' | 'severity'> & Pick<Help, 'meant'>): string | undefined {
   return constructPath !== undefined || severity === 'note' ? undefined : meant;
 }
 

@@ -19,6 +19,7 @@ export {
 } from './confinement.ts';
 export type { CallSignal } from './context.ts';
 export { type ReadKind, type ReadLog, readUnconfined, type SeenInputs } from './context.ts';
+/** @internal */
 export { canDeferFiles, deferFile, runWithDeferredFiles } from './deferred-files.ts';
 /** @internal Its types would require those of Node.js. */
 export {
