@@ -40,10 +40,12 @@ async function deployPair(t, server: string) {
 }
 
 test('a service starts while the one that it waits for has only passed a probe', async (t) => {
-  const { result, events } = await deployPair(t, READY);
+  const { result } = await deployPair(t, READY);
   assert.equal(result.verdict, 'stable');
-  const started = events.indexOf('Client CREATE_IN_PROGRESS');
-  assert.ok(0 < started && started < events.indexOf('Web CREATE_COMPLETE'), events.join());
+  const { services, events } = result.stacks[0];
+  const [{ startedAt }] = services.find(({ logicalId }) => logicalId === 'Client').tasks;
+  const { at } = events.findLast(({ logicalId }) => logicalId === 'Web');
+  assert.ok(Date.parse(startedAt) < Date.parse(at), `${startedAt} and ${at}`);
 });
 
 test('a service that passes a probe, and fails its scheduled check, still fails the stack', async (t) => {

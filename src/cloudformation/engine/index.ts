@@ -37,6 +37,6 @@ export {
 export { listOwnedResources } from './owner.ts';
 export { listResourcePlaceholders } from './resolve-properties.ts';
 export { hasFinalSnapshot } from './snapshots.ts';
-export { getEngineDueMs, stepEngine } from './step.ts';
+export { getEngineDueMs, releaseEarlyStarts, stepEngine } from './step.ts';
 export { canRollBack, listPhysicalResources } from './updates.ts';
 export { findValidationErrors } from './validation.ts';

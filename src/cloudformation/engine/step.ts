@@ -20,6 +20,13 @@ import { abortOperation, failPreflight, failValidation, finishPhase } from './tr
 import { restoreResource, updateResource } from './updates.ts';
 import { validateOperation } from './validation.ts';
 
+/** A probe makes no handler due, so call this before asking what is due. */
+export function releaseEarlyStarts(context: EngineContext): void {
+  if (context.passesChecks === undefined) return;
+  for (const stack of context.state.active.flatMap((id) => context.state.stacks[id] ?? []))
+    if (stack.operation) releaseWaitingServices({ context, stack, operation: stack.operation });
+}
+
 /** Calls the handlers that are due, then advances each operation. */
 export function stepEngine(context: EngineContext): void {
   for (const id of [...context.state.active]) {
@@ -41,7 +48,6 @@ function stepOperation(scope: OperationScope): void {
   const errors = needsValidation ? validateOperation(scope) : [];
   if (errors.length > 0) return failValidation(scope, errors);
   callDueHandlers(scope);
-  releaseWaitingServices(scope);
   const actions = planNextActions(operation, context.nowMs);
   // Resources that become ready after this point start in the next step.
   if (actions.some(({ type }) => type === 'start')) operation.ready.length = 0;

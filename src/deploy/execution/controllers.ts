@@ -15,6 +15,7 @@ import {
   type EngineContext,
   getEngineDueMs,
   interrupt,
+  releaseEarlyStarts,
   type Stack,
   stepEngine,
 } from '../../cloudformation/engine/index.ts';
@@ -133,6 +134,7 @@ function createEngineController(world: World, context: EngineContext): Controlle
   return {
     step(events) {
       if (events.some(({ type }) => type === 'signal')) interrupt(world.engine);
+      releaseEarlyStarts(context);
       if (!isDue(nextDueMs(), world)) return;
       if (world.kind === 'docker') stopOneOffTasks(world);
       stepEngine(context);
@@ -160,7 +162,12 @@ export function createEngineContext(world: World, config: ControllerConfig): Eng
       hasResource(getAccount(world, toEnvironmentKey(stack.place)), type, identifier),
     hasFailedLocally: (stack: Stack) => hasFailedLocally(world, stack),
     ...(world.kind !== 'simulation' && {
-      passesChecks: (stack: Stack, logicalId: string) => passesChecks(world, stack, logicalId),
+      passesChecks: (stack: Stack, logicalId: string) =>
+        passesChecks(
+          world,
+          toEnvironmentKey(stack.place),
+          stack.resources[logicalId]?.physicalId ?? '',
+        ),
     }),
     isAbsentOnAws: (stack: Stack) => findAssumedResources(world, stack)?.isAbsentOnAws === true,
     findOutsideExporter: (stack: Stack, name: string) =>

@@ -1,17 +1,19 @@
-import { toEnvironmentKey } from '../../base/common/index.ts';
-import type { Stack } from '../../cloudformation/engine/index.ts';
+import type { ServiceArn } from '../../base/common/index.ts';
+import { type EnvironmentKey, filterObjects } from '../../base/common/index.ts';
 import type { World } from '../../runtime/world/index.ts';
 
-/** A load balancer has checks of its own, so a service that has one is never ahead. */
-export function passesChecks(world: World, stack: Stack, logicalId: string): boolean {
-  const key = toEnvironmentKey(stack.place);
-  const { physicalId, properties = {} } = stack.resources[logicalId] ?? {};
+/**
+ * Whether the probes show that the tasks of a service pass their container health checks. A load
+ * balancer has checks of its own, so a service that has one never passes here.
+ */
+export function passesChecks(world: World, key: EnvironmentKey, arn: string): boolean {
+  const service = world.accounts[key]?.ecs.services[arn as ServiceArn];
+  if (!service || filterObjects(service.request['loadBalancers']).length > 0) return false;
   const tasks = Object.values(world.docker[key]?.tasks ?? {}).filter(
-    ({ spec }) => physicalId && spec.owner === physicalId,
+    ({ spec }) => spec.owner === arn,
   );
   return (
-    properties['LoadBalancers'] === undefined &&
-    tasks.length >= Math.max(1, Number(properties['DesiredCount'] ?? 1)) &&
+    tasks.length >= Math.max(1, service.desiredCount) &&
     tasks.every(({ isRunning, phase, spec, probes = {} }) => {
       const checked = spec.containers.filter((one) => one.essential && one.healthCheck);
       const passes = ({ name }: { readonly name: string }): boolean =>

@@ -14,6 +14,7 @@ import { listStackTree, type Stack } from '../../cloudformation/engine/index.ts'
 import type { TaskObserver } from '../../runtime/backends/backend.ts';
 import type { Controller } from '../../runtime/loop/loop.ts';
 import { createEcsContext, findServiceStack, type World } from '../../runtime/world/index.ts';
+import { passesChecks } from './early-checks.ts';
 
 /** What one command has seen of the services. */
 interface Starts {
@@ -79,7 +80,11 @@ export function createStartOrder(
         const isIdle = !tasks.some((task) => task.service === service.arn);
         const earlier = isIdle && starting[0] ? listEarlierResources(world, service) : [];
         const waits = starting.some(
-          ({ arn }) => arn !== service.arn && !starts.started.has(arn) && earlier.includes(arn),
+          ({ arn }) =>
+            arn !== service.arn &&
+            !starts.started.has(arn) &&
+            earlier.includes(arn) &&
+            !passesChecks(world, key, arn),
         );
         if (waits !== (service.awaitsService ?? false))
           markDirty(ecs.state, Object.assign(service, { awaitsService: waits }));
