@@ -15,6 +15,8 @@ const OUTPUT_INTERVAL_MS = 2 * SECOND_MS;
 const COMMAND_INTERVAL_MS_MAX = 5 * SECOND_MS;
 /** A health check command takes CPU time from its container, so it rests this much longer than it ran. */
 const REST_FACTOR = 10;
+/** Most containers need only a few seconds to start, and others may wait for them. */
+const QUICK_START_MS = 4 * SECOND_MS;
 /** The probes of a command slow down to this share of the container's age. */
 const AGE_SHARE = 0.25;
 
@@ -148,15 +150,20 @@ async function probeCommand(
   if (healthCheck === undefined || isOmitted(task, name)) return;
   const sinceMs = performance.now();
   let restMs = SECOND_MS;
+  let firstAtMs: number | undefined;
   while ((await pause(tracked, restMs)) && needsProbes(tracked, sinceMs)) {
     if (task.containers[name]?.status !== 'running') continue;
     const atMs = performance.now();
     await runCommandCheck(context, access, engine, tracked, name);
-    restMs = Math.max(
-      SECOND_MS,
-      Math.min(AGE_SHARE * (atMs - sinceMs), COMMAND_INTERVAL_MS_MAX),
-      Math.min(REST_FACTOR * (performance.now() - atMs), healthCheck.intervalMs),
-    );
+    firstAtMs ??= atMs;
+    const isStarting = !task.probes?.[name]?.hasPassed && atMs - firstAtMs < QUICK_START_MS;
+    restMs = isStarting
+      ? SECOND_MS
+      : Math.max(
+          SECOND_MS,
+          Math.min(AGE_SHARE * (atMs - sinceMs), COMMAND_INTERVAL_MS_MAX),
+          Math.min(REST_FACTOR * (performance.now() - atMs), healthCheck.intervalMs),
+        );
   }
 }
 
