@@ -7,6 +7,8 @@ export interface Symptom {
   readonly exitCode?: number | null | undefined;
   /** The denied action. */
   readonly action?: string | undefined;
+  /** The files, programs, hosts and actions that the error can name. */
+  readonly names?: readonly string[] | undefined;
   /** The key that a secret lacks. */
   readonly jsonKey?: string | undefined;
   readonly missing?: 'log group' | 'secret' | 'parameter' | undefined;

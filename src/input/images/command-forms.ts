@@ -24,7 +24,8 @@ export function findCommandMistake(container: ProfiledContainer): InferredFault 
   if (mistake === undefined) return undefined;
   const { problem, ...advice } = mistake;
   const property = [command.length > 0 ? 'Command' : 'EntryPoint'];
-  return { isProven: false, title: `Container ${name} ${problem}`, ...advice, property };
+  const symptom = { names: line.slice(0, 1) };
+  return { isProven: false, title: `Container ${name} ${problem}`, ...advice, symptom, property };
 }
 
 function findForeignForm([first = '']: readonly string[]): Mistake | undefined {

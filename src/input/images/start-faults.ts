@@ -109,6 +109,7 @@ function checkUnsplitCommand(container: ProfiledContainer): StartFault | undefin
     kind: 'command',
     isProven: !isSuspect && isCommand,
     ...(isDirect ? { missingProgram: line } : { exitCode: launcher === 'exec' ? 127 : 1 }),
+    symptom: { names: [line] },
     title: `Container ${container.name} has a whole command line in one item of ${origin}`,
     evidence: isSuspect
       ? 'One item is one argument, so this works only if the image has a shell as its entry point'
@@ -142,6 +143,7 @@ function checkProgram(container: ProfiledContainer): StartFault | undefined {
     isProven: missing === true,
     ...(launcher === undefined ? { missingProgram: program } : { exitCode }),
     key: program,
+    symptom: { names: [program] },
     title: `Container ${container.name} starts with ${program}, which is not in its image`,
     evidence: describeMissingProgram(container, program),
     hint:
@@ -164,6 +166,7 @@ function checkRepeatedInterpreter(container: ProfiledContainer): StartFault | un
     kind: 'command',
     isProven,
     ...(isProven && { exitCode: 1 }),
+    symptom: { names: [first] },
     title: `Container ${container.name} passes ${first} to ${runner} as the file to run`,
     evidence: `The entry point is ${runner}, and ${describeCommandOrigin(container)} starts with ${first}`,
     hint: `The container exits because there is no such file. List only the arguments of ${runner} in the command.`,
@@ -185,6 +188,7 @@ function checkSubcommand(container: ProfiledContainer): StartFault | undefined {
     kind: 'command',
     isProven,
     ...(isProven && { exitCode: 252 }),
+    symptom: { names: [first] },
     title: `Container ${container.name} passes ${first} to ${tool} as a subcommand`,
     evidence: `The entry point is ${tool}, and ${describeCommandOrigin(container)} starts with ${first}`,
     hint: `Command is appended to the entry point. List only the arguments of ${tool}, or set EntryPoint to ["sh", "-c"] and make the script the only item of Command.`,
@@ -222,6 +226,7 @@ function checkLineEndings(container: ProfiledContainer): StartFault | undefined 
     exitCode: launcher === undefined ? 1 : 127,
     script: isLocal ? 'local' : 'shared',
     key: source,
+    symptom: { names: [source, path] },
     title: `Container ${name} starts with ${source}, which has CRLF line endings`,
     evidence: `The image built from ${profile.origin} has that file at ${path}`,
     hint: `${effect} Save it with LF line endings, and add "${source.split('/').at(-1)} text eol=lf" to .gitattributes.`,
@@ -256,6 +261,7 @@ function checkMissingScript(
     isProven: isCertain && (startsScript || process.isCertain),
     exitCode: 1,
     key: path,
+    symptom: { names: [script.name, path] },
     title: `Container ${name} starts ${script.name}, which ${isCertain ? 'is' : 'appears'} not ${isCertain ? '' : 'to be '}in its image`,
     evidence: `In ${profile.origin}, ${cause} ${path}`,
     hint:

@@ -48,6 +48,7 @@ export function findAppRunnerCause(snapshot: AppRunnerSnapshot): ServiceFailureC
   if (program !== undefined) {
     return toServiceCause(service, code, {
       key: program,
+      symptom: { names: [program] },
       title: `${service.logicalId} starts with ${program}, which is not in its image`,
       hint: 'Set StartCommand, or the CMD of the image, to a program that the image contains.',
       property,

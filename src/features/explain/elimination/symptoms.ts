@@ -5,13 +5,7 @@ import { parseFailure, quoteFinalError } from '../../../analysis/evidence/index.
 import { findErrorLines, omitUndefined } from '../../../base/common/index.ts';
 import { isFailureKind } from '../../../base/events/index.ts';
 import type { Finding, FindingCode } from '../../../base/findings/index.ts';
-import {
-  getPolicy,
-  hasTrait,
-  isErrorFinding,
-  listAwsWords,
-  listMentions,
-} from '../../../base/findings/index.ts';
+import { getPolicy, hasTrait, isErrorFinding, listAwsWords } from '../../../base/findings/index.ts';
 import {
   findOutputCause,
   omitSurvivedLines,
@@ -110,7 +104,7 @@ function lacksOtherProgram(fault: Finding, line: string): boolean {
     /: (?:line )?\d+: (?:\S*\/)?([\w.-]+): (?:command not found|not found|No such file)/.exec(
       line,
     )?.[1];
-  const own = listMentions(fault).join(' ');
+  const own = fault.symptom?.names?.join(' ') ?? '';
   return (
     fault.code === 'PROGRAM-MISSING' && name !== undefined && !own.split(/[^\w.-]+/).includes(name)
   );
@@ -224,12 +218,11 @@ export function compareSymptoms(
     ([name, value]) => [name, value, actual[name as keyof Details]] as const,
   );
   // A role can lack several permissions, of which AWS reports only the first.
-  const isMentioned = (value: string): boolean =>
-    listMentions(fault).some((text) => text.toLowerCase().includes(value));
+  const denied = fault.symptom?.names?.map((action) => action.toLowerCase()) ?? [];
   if (
     pairs.some(
       ([name, value, other]) =>
-        other && other !== value && !(name === 'action' && isMentioned(other)),
+        other && other !== value && !(name === 'action' && denied.includes(other)),
     )
   )
     return 'contradicted';

@@ -3,7 +3,6 @@
 import { quoteFinalError } from '../../../analysis/evidence/index.ts';
 import { getAtPath, isScalar } from '../../../base/common/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
-import { listMentions } from '../../../base/findings/index.ts';
 import type { StackTarget } from '../../../deploy/targets/targets.ts';
 import type { RankedFinding } from '../elimination/candidates.ts';
 import { canPrint } from '../elimination/symptoms.ts';
@@ -46,14 +45,13 @@ export function supportByName(
 
 function listSubjects(fault: Finding, body: StackTarget['template']['body']): readonly string[] {
   const { where, symptom } = fault;
-  const [subject] = listMentions(fault);
   const value =
     where &&
     !NAME_PROPERTY.test(String(where.path.at(-1))) &&
     (getAtPath(body, where.path) ?? null);
   const own = isScalar(value) && typeof value !== 'boolean' && value ? [String(value)] : [];
   return [
-    ...(subject.match(DOTTED_NAME) ?? []),
+    ...(symptom?.names?.join(' ').match(DOTTED_NAME) ?? []),
     ...(symptom?.port ? [`${symptom.port}`] : []),
     ...own,
   ];

@@ -46,7 +46,7 @@ export function diagnoseBlockedConnection(
     severity: 'warning',
     logicalId,
     relation: `${name(service)} ${name(resource.id)}${ports && ` ${port}`}`,
-    ...(ports && { symptom: { port } }),
+    symptom: { names: [name(resource.id)], ...(ports && { port }) },
     title: `${name(service)} cannot connect to ${name(resource.id)}${ports}`,
     where:
       logicalId === null ? null : locateResource(context.findSource(logicalId), logicalId, path),

@@ -108,6 +108,7 @@ function diagnoseMissingProgram(
   return {
     code: 'PROGRAM-MISSING',
     key: program,
+    symptom: { names: [program] },
     title: `Container ${name} cannot start: its image has no program ${JSON.stringify(program)} (${affected})`,
     resource,
     path,

@@ -37,6 +37,7 @@ function checkNamespace(
   return [
     {
       path: toPropertyPath(vpc.logicalId, 'EnableDnsHostnames'),
+      symptom: { names: [name] },
       title: `Names in ${name} do not resolve in ${vpc.logicalId}`,
       hint: `A private DNS namespace requires DNS hostnames. Set EnableDnsHostnames to true on ${vpc.logicalId}.`,
     },

@@ -100,6 +100,7 @@ export function describeMissingRoute(
     ...common,
     code: 'RESOURCE-UNREACHABLE',
     relation: `${relation} ${endpoint}`,
+    symptom: { names: [...common.symptom.names, endpoint] },
     ...(blocker.resource && { blockedBy: name(blocker.resource.id) }),
     title: `${client.logicalId} is configured with ${listNames(problem)}, but cannot reach ${endpoint}`,
     evidence: [...evidence, { source: 'template', atMs: null, text }],
@@ -118,6 +119,7 @@ function describeReferences({ stack, diagnosis, client, references }: AccessProb
     severity: 'warning',
     relation: client.logicalId,
     logicalId: client.logicalId,
+    symptom: { names: references.map(({ resource }) => toName(stack, resource)) },
     where: toFindingTarget(source, ['Resources', at.logicalId, 'Properties', ...at.path]).where,
     evidence: references.map(({ resource, variable, container: { name } }) => ({
       source: 'template' as const,

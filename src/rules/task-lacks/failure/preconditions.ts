@@ -101,6 +101,7 @@ export function diagnosePreconditions(
       ...identifyFailure(context, failure, located !== undefined),
       symptom: {
         action: failure.action ?? failure.grants?.[0]?.action,
+        names: [failure, ...related].flatMap(({ grants = [] }) => grants.map((one) => one.action)),
         port: failure.port,
         jsonKey: failure.missingKey,
       },

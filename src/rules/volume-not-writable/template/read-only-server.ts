@@ -33,6 +33,7 @@ export const readOnlyServerRule: LintRule = {
         return {
           path: [...path, 'ReadonlyRootFilesystem'],
           key: missing,
+          symptom: { names: missing },
           title: `Container ${spec.name} cannot write to ${missing.join(' and ')} on its read-only root`,
           evidence: [{ source: 'inference', atMs: null, text }],
           hint: `The server exits, so ECS replaces every task. Mount a volume at ${missing.join(' and at ')} (Volumes and MountPoints).`,

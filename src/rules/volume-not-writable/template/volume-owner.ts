@@ -60,6 +60,7 @@ function checkContainer(
   return {
     path: [...path, 'MountPoints', mounts.indexOf(first)],
     key: paths.map(String),
+    symptom: { names: paths.map(String) },
     title: `Container ${spec.name} runs as user ${user.name}, which cannot write to the volume at ${paths.join(' and ')}`,
     evidence: [user.evidence, undeclared].map((text) => ({
       source: 'inference',

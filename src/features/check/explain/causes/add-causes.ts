@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { computeDigest, MASK, quoteShellWord } from '../../../../base/common/index.ts';
-import { hasExcuse, hasTrait, listMentions } from '../../../../base/findings/index.ts';
+import { hasExcuse, hasTrait } from '../../../../base/findings/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
 import { annotateFindings } from '../../../../deploy/documents/finding-list.ts';
 import { listReplacedResources } from '../../../../deploy/fixes/review.ts';
@@ -41,7 +41,7 @@ import {
 } from './edits.ts';
 import { hasKeepingFix, markRestoringFix } from './kept-change.ts';
 import { findMisspelledWord } from './misspellings.ts';
-import { findNeededEdits, rankEdits } from './search.ts';
+import { findNeededEdits, listSubjectWords, rankEdits } from './search.ts';
 import { createTrials, type Recheck, type Trials } from './trials.ts';
 
 /** The most lines of the work tree that a verified undo replaces. */
@@ -357,7 +357,7 @@ function describeUntriedFix(
   search: Search,
 ): string | undefined {
   const { where } = finding;
-  const named = listWords(listMentions(finding)[0]);
+  const named = listSubjectWords(finding);
   const isSubject = ({ path, line, before, after }: FileEdit): boolean => {
     const written = listWords(before).filter((word) => !listWords(after).includes(word));
     const isThere = where?.line === line && where.file === toFile(path, search);

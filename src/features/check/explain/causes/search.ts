@@ -1,17 +1,28 @@
 // Finds the fewest edits with which a finding disappears.
 
-import { listMentions } from '../../../../base/findings/index.ts';
+import { formatFault, listAwsWords } from '../../../../base/findings/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
-import type { FindingResult } from '../../../../output/result/index.ts';
+import { type FindingResult, fromFindingResult, getFaults } from '../../../../output/result/index.ts';
 import { type FileEdit, listWords } from './edits.ts';
 
 /** Returns undefined if no trial is left. */
 type Test = (edits: readonly FileEdit[]) => Promise<boolean | undefined>;
 
-/** Returns the share of an edit's changed words that a finding mentions. */
+/** Lists the user's words in what a finding is about: its resource, its place and its wrong value. */
+export function listSubjectWords(finding: FindingResult): readonly string[] {
+  const { logicalId, symptom = {} } = finding;
+  const faults = getFaults(finding).flatMap((fault) => [fault.owner, formatFault(fault)]);
+  const reported = listAwsWords(fromFindingResult(finding));
+  return listWords([logicalId, faults, Object.values(symptom), reported].flat(2).join(' '));
+}
+
+/** Returns the share of an edit's changed words that are in a finding's subject, evidence or fix. */
 export function measureMention({ before, after }: FileEdit, finding: FindingResult): number {
-  const texts = [...listMentions(finding), JSON.stringify(finding.restsOn)];
-  const mentioned = new Set(listWords(texts.join(' ')));
+  const { evidence, restsOn, meant, where, fix, suggestedFix } = finding;
+  const values = (fix ?? suggestedFix)?.patch.map((step) => ('value' in step ? step.value : ''));
+  const quoted = evidence.map(({ text }) => text);
+  const context = [...quoted, where?.lineText, meant, JSON.stringify([restsOn, values])];
+  const mentioned = new Set([...listSubjectWords(finding), ...listWords(context.join(' '))]);
   const [now, old] = [new Set(listWords(before)), new Set(listWords(after))];
   const changed = [...now, ...old].filter((word) => now.has(word) !== old.has(word));
   return changed.filter((word) => mentioned.has(word)).length / (changed.length || 1);
