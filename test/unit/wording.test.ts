@@ -2,7 +2,12 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import * as fc from 'fast-check';
+import { joinQuotedValues } from '../../src/base/findings/index.ts';
 import { ReadError } from '../../src/base/sdk/index.ts';
+import { measureMention } from '../../src/features/check/explain/causes/search.ts';
+import { supportByName } from '../../src/features/explain/files/named-faults.ts';
+import { toFindingResult } from '../../src/output/result/index.ts';
 import { ROOT } from '../support/root.ts';
 
 const TEXT = String.raw`(title|hint|summary|assumption|([fF]ix|choice)\??\.reason)`;
@@ -16,6 +21,9 @@ const READS = [
   // Two messages are compared, or one is part of a key.
   /\.(title|hint|summary) [!=]== [\w.?]+\.\1\b|\b(fault|before|a)\.text [!=]== (fault|now|b)\.text/,
   /JSON\.stringify\(\[[^\]]*\b(title|hint)\b/,
+  /\b(title|hint) [!=]== (\w+\.)?(title|hint|[A-Z_]+)\b/,
+  // A message becomes an index, or is joined with the evidence.
+  /\?\.\[(\w+\.)?title\]|\[(\w+\.)?title, (hint, )?\.\.\.(\w+\.)?evidence/,
   /\b(notes|gaps|assumptions|reasons)\.\w+\(\s*\((\w+)\) =>\s*[!(]*(\2\.startsWith\(|\/.*\/\.test\(\2\))/,
 ];
 
@@ -27,10 +35,12 @@ const EXCEPTIONS: Record<string, string> = {
   'cdk/violations.ts': 'adds a remark to a hint that names an option',
   'cli/lsp/code-actions.ts': 'drops duplicates',
   'cli/run-stacks.ts': "CloudFormation's message",
+  'deploy/outcomes/deduplicate.ts': 'merges duplicates',
   'deploy/pipeline/failure-locations.ts': "the catalog's kind of title",
+  'deploy/pipeline/shared-causes.ts': 'merges duplicates',
   'deploy/prediction/late-check-failures.ts': 'the stop reasons of ECS',
   'features/check/conclude/merge-reports.ts': 'drops duplicates',
-  'features/check/explain/causes/add-causes.ts': 'duplicates share a search',
+  'features/explain/last-lines.ts': 'omits text that is already printed',
   'features/explain/observed-losses.ts': 'merges duplicates',
   'features/explain/trail-evidence.ts': 'the notes in saved evidence',
   'input/language/placeholders/alternatives.ts': "a parameter's name",
@@ -73,6 +83,10 @@ test('each way to search such a text is recognized', () => {
     'one.fault.text === fault.text',
     'before.text === now.text',
     'JSON.stringify([code, title])',
+    'one.title !== title',
+    'hint === ROWS_HINT',
+    'rejections?.[title]',
+    '[finding.title, ...finding.evidence.map(toText)]',
     'notes.flatMap((note) => (note.startsWith(QUOTE)',
     'reasons.filter((reason) => !/^a: /.test(reason))',
   ];
@@ -82,4 +96,39 @@ test('each way to search such a text is recognized', () => {
 test('a failed read starts with the words by which saved evidence records it', () => {
   const error = new ReadError('cloudtrail:LookupEvents', new Error('denied'));
   assert.match(error.describe('failed calls'), /^Cannot read /);
+});
+
+test('no rewording of a finding changes the lines and edits that it is connected with', () => {
+  const lines = ['sh: 1: serve.sh: not found', 'sh: 1: psql: not found'];
+  const edits = ['serve.sh', 'psql'].map((word) => ({ before: word, after: '' }));
+  const decide = (wording) => {
+    const fault = {
+      code: 'PROGRAM-MISSING',
+      severity: 'warning',
+      stackName: 'shop',
+      logicalId: 'Web',
+      where: null,
+      evidence: [],
+      key: '/app/serve.sh',
+      symptom: { names: ['/app/serve.sh'] },
+      ...wording,
+    };
+    return {
+      named: lines.map((line) => !!supportByName({ fault }, [line], { template: { body: {} } })),
+      shares: edits.map((edit) => measureMention(edit, toFindingResult(fault))),
+      quoted: ['serve.sh', 'psql'].map((word) => joinQuotedValues(fault).includes(word)),
+    };
+  };
+  const words = fc.constantFrom('psql', 'serve.sh', '/app/other.sh', 'is', 'missing');
+  const text = fc.array(words).map((parts) => parts.join(' '));
+  fc.assert(
+    fc.property(fc.record({ title: text, hint: text }), (wording) =>
+      assert.deepEqual(decide(wording), {
+        named: [true, false],
+        shares: [1, 0],
+        quoted: [true, false],
+      }),
+    ),
+    { seed: 1 },
+  );
 });

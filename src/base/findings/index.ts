@@ -70,6 +70,6 @@ export {
 } from './places.ts';
 export { resolveRemoteResources } from './remote-resources.ts';
 export { isSolvedBy } from './solved-findings.ts';
-export { listAwsWords } from './texts.ts';
+export { joinQuotedValues, listAwsWords } from './texts.ts';
 export { VERDICTS, type Verdict } from './verdict.ts';
 export { restoreEdits, withholdEdits } from './withheld-fixes.ts';

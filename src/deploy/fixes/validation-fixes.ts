@@ -17,7 +17,7 @@ export async function addValidationFix(
   if (target === undefined) return rejection;
   const findings = rejection.findings.map((finding) => ({
     ...finding,
-    remedies: suggestCycleFixes(finding.title, target.template.body, getRegistry()),
+    remedies: suggestCycleFixes(finding.message ?? '', target.template.body, getRegistry()),
   }));
   if (
     findings.every(

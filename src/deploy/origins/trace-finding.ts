@@ -14,6 +14,7 @@ import {
   getPolicy,
   hasTrait,
   identifyProblem,
+  listAwsWords,
   omitSuffixes,
   remoteResources,
 } from '../../base/findings/index.ts';
@@ -58,8 +59,8 @@ export function traceFinding(
   models: StackModels,
   images: ImageSources = {},
 ): readonly TracedInput[] {
-  const { stackName, restsOn = [], title } = finding;
-  const rejected = models.get(stackName)?.origins?.rejections?.[title] ?? [];
+  const { stackName, restsOn = [], message = '' } = finding;
+  const rejected = models.get(stackName)?.origins?.rejections?.[message] ?? [];
   const hasInputs =
     images.projectBuilds !== undefined || [...models.values()].some(({ origins }) => origins);
   const isTraceable = hasInputs && !isRetainedConflict(finding);
@@ -113,13 +114,15 @@ function hasTwin({ input }: TracedInput, { targets }: ImageSources): boolean {
 
 /** A rejection can name a value other than the one that it points to, and a rejected template has no model. */
 function findRejectedStandIns(
-  { stackName, code, title }: Finding,
+  finding: Finding,
   models: StackModels,
   { targets }: ImageSources,
 ): readonly TracedInput[] {
+  const { stackName, code, cause } = finding;
   if (models.has(stackName) && !hasTrait(code, 'rejects-value')) return [];
+  const reported = [...listAwsWords(finding), cause?.reason].join('\n');
   return (targets?.[0]?.standIns ?? [])
-    .filter((one) => locateStandIn(one, title).length > 0)
+    .filter((one) => locateStandIn(one, reported).length > 0)
     .map(({ origin }) => ({ stackName, input: toInputKey(origin), origin }));
 }
 

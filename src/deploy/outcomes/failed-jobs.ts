@@ -7,6 +7,7 @@ import type { ContainerView } from '../../base/events/index.ts';
 import type { Finding, RawFinding } from '../../base/findings/index.ts';
 import { toFindingTarget } from '../../base/findings/index.ts';
 import type { Stack } from '../../cloudformation/engine/index.ts';
+import { type FindingResult, getFaults } from '../../output/result/index.ts';
 import {
   describeEmptyDatabase,
   listEmptyDatabases,
@@ -54,12 +55,11 @@ export function markBrokenJob({ restsOn, ...finding }: Finding): Finding {
   return { ...finding, harm: 'failed-start', title: `${finding.title}; it succeeds in the base` };
 }
 
-const ROWS_HINT =
-  'It can still fail on existing rows. To try that, create rows in the base with --before-update <command>.';
+const NO_ROWS = 'empty database';
 
 /** Such a note is wrong in a command that has run the migration on rows too. */
-export function isEmptyMigrationNote({ hint }: { readonly hint?: string | undefined }): boolean {
-  return hint === ROWS_HINT;
+export function isEmptyMigrationNote(finding: FindingResult): boolean {
+  return finding.severity === 'note' && getFaults(finding).some(({ key }) => key === NO_ROWS);
 }
 
 /** Says that a migration of a throwaway account has met no rows, on which it could fail. */
@@ -78,7 +78,8 @@ export function noteEmptyMigration(world: World, service: StackService): readonl
     code: 'ONLY-HERE',
     severity: 'note',
     title: `The migration in container ${migration.name} of ${service.logicalId} ran only on an empty database`,
-    hint: ROWS_HINT,
+    key: NO_ROWS,
+    hint: 'It can still fail on existing rows. To try that, create rows in the base with --before-update <command>.',
   });
   return [finding];
 }

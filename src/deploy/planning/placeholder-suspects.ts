@@ -1,5 +1,10 @@
 import { isGuess, type LogicalId } from '../../base/common/index.ts';
-import { type Finding, hasTrait, omitSuffixes } from '../../base/findings/index.ts';
+import {
+  type Finding,
+  hasTrait,
+  joinQuotedValues,
+  omitSuffixes,
+} from '../../base/findings/index.ts';
 import {
   type PlaceholderChoice,
   type StackModel,
@@ -50,7 +55,7 @@ export function listSuspects(
 }
 
 function findSuspects(error: Finding, surveys: readonly Survey[]): readonly Suspect[] {
-  const { logicalId, where, title, evidence } = error;
+  const { logicalId, where } = error;
   const targets = surveys.map(({ target }) => target);
   const root = findRootName(error.stackName, targets);
   const models = new Map(surveys.flatMap((survey) => [...survey.listChoices().models]));
@@ -66,7 +71,7 @@ function findSuspects(error: Finding, surveys: readonly Survey[]): readonly Susp
     ...neighbors.flatMap((id) => traceValue(relevant, stackName, ['Resources', id])),
     ...traceValue(models, stackName, ['Absent']),
   ];
-  const text = [title, ...evidence.map((item) => item.text)].join('\n');
+  const text = joinQuotedValues(error);
   return surveys.flatMap((survey, position) =>
     survey.listChoices().choices.flatMap((choice): Suspect | [] => {
       const { input, value, isWritten, isClosed } = choice;

@@ -7,6 +7,7 @@ import {
   type Finding,
   getPolicy,
   hasTrait,
+  joinQuotedValues,
 } from '../../base/findings/index.ts';
 import type { Stack, StackResource } from '../../cloudformation/engine/index.ts';
 import { findLateReferences } from '../../input/language/index.ts';
@@ -59,8 +60,7 @@ export function createConsequenceTest(
     used.includes(fault) || ATTACHMENTS.test(fault.type) || UNKNOWN_CONTENTS.test(fault.type);
   const placeholders = nodes.filter(hasFailed).flatMap(listPassedPlaceholders);
   return (finding, isStatic) => {
-    const texts = [finding.title, ...finding.evidence.map(({ text }) => text)].join(' ');
-    if (placeholders.some((value) => texts.includes(value))) return true;
+    if (placeholders.some((value) => joinQuotedValues(finding).includes(value))) return true;
     const { code, stackName, logicalId, severity } = finding;
     // A failed update has no cleanup, and the old tasks that it leaves would block one.
     const isCleanup =

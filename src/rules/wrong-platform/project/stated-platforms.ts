@@ -19,6 +19,12 @@ import { type FindingResult, toFindingResult } from '../../../output/result/inde
 
 const ARCHITECTURES: { readonly [name: string]: string } = { ARM64: 'arm64', X86_64: 'amd64' };
 
+interface Mismatch {
+  readonly finding: FindingResult;
+  /** The same in both versions, even if the change renames the task definition. */
+  readonly key: string;
+}
+
 /** It applies also with Docker, because the check builds each image for its task. */
 export const reportStatedPlatforms: FindingSource = ({ all, base, loaded }) =>
   all.flatMap(({ parts, getBaseStacks }) =>
@@ -27,19 +33,19 @@ export const reportStatedPlatforms: FindingSource = ({ all, base, loaded }) =>
       const own = (group?.stacks ?? []).filter(({ stackName }) =>
         result.stacks.some((one) => one.stackName === stackName),
       );
-      const findings = own.flatMap((stack) => listMismatches(stack, loaded.files));
-      if (findings.length === 0 || group === undefined) return [];
+      const found = own.flatMap((stack) => listMismatches(stack, loaded.files));
+      if (found.length === 0 || group === undefined) return [];
       const old = base
         ? (getBaseStacks?.(group) ?? []).flatMap((stack) => listMismatches(stack, base.files))
         : [];
-      const inBase = findings.filter((one) =>
-        old.some(({ stackName, title }) => stackName === one.stackName && title === one.title),
+      const inBase = found.flatMap(({ key, finding }) =>
+        old.some((one) => one.key === key) ? finding : [],
       );
-      return { subject, findings, inBase };
+      return { subject, findings: found.map(({ finding }) => finding), inBase };
     }),
   );
 
-function listMismatches(stack: StackTarget, files: ProjectFiles): readonly FindingResult[] {
+function listMismatches(stack: StackTarget, files: ProjectFiles): readonly Mismatch[] {
   const { projectBuilds: builds, profiles, parameters, stackName } = stack;
   if (builds === undefined || stack.fromAssembly) return [];
   const root = viewStack(expandTarget(stack), ({ template, parent, getPassed }) => ({
@@ -79,7 +85,7 @@ function listMismatches(stack: StackTarget, files: ProjectFiles): readonly Findi
             files.paths.filter((one) => isDockerfile(posix.basename(one))).length === 1 &&
             findImagePusher(files, image)
           );
-        return toFindingResult({
+        const finding = toFindingResult({
           code: 'WRONG-PLATFORM',
           severity: 'warning',
           stackName,
@@ -91,6 +97,7 @@ function listMismatches(stack: StackTarget, files: ProjectFiles): readonly Findi
           harm: 'image',
           ...(isGuess && { excuse: `${dockerfile} is only a guess` }),
         });
+        return { finding, key: [stackName, name, wanted, first.file, first.architectures].join() };
       });
     }),
   );

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { computeDigest, MASK, quoteShellWord } from '../../../../base/common/index.ts';
-import { hasExcuse, hasTrait } from '../../../../base/findings/index.ts';
+import { formatFault, hasExcuse, hasTrait } from '../../../../base/findings/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
 import { annotateFindings } from '../../../../deploy/documents/finding-list.ts';
 import { listReplacedResources } from '../../../../deploy/fixes/review.ts';
@@ -22,6 +22,7 @@ import {
   type FindingResult,
   type Fix,
   findOwningStack,
+  getFaults,
   isNewError,
   isNewFault,
   isUpdateCost,
@@ -285,8 +286,8 @@ async function findSolution(
     return findNeededEdits(tried, (edits) => solves(edits, focus));
   };
   // Environments that have the same fault share the search.
-  const identify = ({ code, title, where, environments }: FindingResult) =>
-    JSON.stringify([code, title, where, environments]);
+  const identify = (one: FindingResult) =>
+    JSON.stringify([one.code, getFaults(one).map(formatFault), one.where, one.environments]);
   const likely = await bisect(
     finding.environments && faults.find((one) => identify(one) === identify(finding)),
   );

@@ -1,7 +1,12 @@
 // Repeats a check with edited files, which exist only in memory.
 
 import { ignoreUserError } from '../../../../base/common/index.ts';
-import { canFailCheck, hasTrait, identifySubject } from '../../../../base/findings/index.ts';
+import {
+  canFailCheck,
+  formatFault,
+  hasTrait,
+  identifySubject,
+} from '../../../../base/findings/index.ts';
 import { resolve, runWithOverlays } from '../../../../base/host/index.ts';
 import { isSameFault, listFoundFaults } from '../../../../deploy/pipeline/finding-identity.ts';
 import { restoreRepeatedWarnings } from '../../../../deploy/pipeline/remote-findings.ts';
@@ -9,6 +14,7 @@ import { createVariants, type Tried } from '../../../../deploy/variants/variants
 import {
   type FindingResult,
   findOwningStack,
+  getFaults,
   isNewFault,
   type ResultDocument,
 } from '../../../../output/result/index.ts';
@@ -171,9 +177,9 @@ function describeTrial(
       .map((one) => identify(one, run));
   const remaining = original.diagnosis.map((one) => identify(one, original));
   // The edits can remove what another part of the change has begun to use.
+  const needed = new Set(original.diagnosis.filter(namesOutside).map(identifyNeed));
   const orphans = result.diagnosis.filter(
-    ({ code, title }) =>
-      hasTrait(code, 'names-outside') && original.diagnosis.every((one) => one.title !== title),
+    (one) => namesOutside(one) && !needed.has(identifyNeed(one)),
   );
   return {
     result,
@@ -181,4 +187,13 @@ function describeTrial(
     solved: [...new Set(solved.map(({ finding }) => finding))],
     added: [...new Set(added.map(({ finding }) => finding)), ...orphans],
   };
+}
+
+function namesOutside({ code }: FindingResult): boolean {
+  return hasTrait(code, 'names-outside');
+}
+
+/** The command that looks for a resource is the same wherever a template names it. */
+function identifyNeed(finding: FindingResult): string {
+  return finding.command ?? getFaults(finding).map(formatFault).join('\n');
 }
