@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { CONFIG_FILES, isDotenvFile } from '../../base/common/index.ts';
-import { listChangedFiles } from './changed-files.ts';
+import { listChangedFiles, listComparedFiles } from './changed-files.ts';
 import { listProjectCommands } from './commands/index.ts';
 import { hasSameSettings } from './config.ts';
 import { isDeployInput } from './git-missing-files.ts';
@@ -47,7 +47,7 @@ export function listChangedInputs(
   named: readonly string[],
 ): readonly ChangedInput[] {
   const [before, after] = [new Set(base.paths), new Set(head.paths)];
-  const candidates = [...new Set([...after, ...before])].filter(mayBeInput);
+  const candidates = listComparedFiles(base, head).filter(mayBeInput);
   const compared = new Set([...named, ...listLikeliest(candidates)]);
   const changed = listChangedFiles(base, head, (path) => compared.has(path) && !isDotenvFile(path));
   if (changed.length === 0) return [];
@@ -60,7 +60,13 @@ export function listChangedInputs(
       hasSameSettings(base.read(path) ?? '', head.read(path) ?? '', path)
     )
       return [];
-    const status = after.has(path) ? (before.has(path) ? 'edited' : 'added') : 'deleted';
+    const isUnlisted = !before.has(path) && !after.has(path);
+    const [was, is] = isUnlisted
+      ? [true, head.read(path) !== undefined]
+      : [before.has(path), after.has(path)];
+    const status = is ? (was ? 'edited' : 'added') : 'deleted';
+    // Such a template is no stack of the project, so only its parents are checked.
+    if (isUnlisted && !known.has(path)) return { path, kind: 'template', status, uses: [] };
     const own = uses.filter(({ stack }) => stack.template === path);
     const earlier = old.find(({ stack }) => stack.template === path);
     if (earlier?.body && isDeepStrictEqual(earlier.body, own[0]?.body)) return [];

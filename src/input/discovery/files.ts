@@ -3,6 +3,8 @@ import { isDotenvFile, reportInput, UserError } from '../../base/common/index.ts
 import {
   existsSync,
   ignoreUnreadable,
+  isOutside,
+  isWithin,
   join,
   lstatSync,
   readdirSync,
@@ -87,6 +89,17 @@ export function isTracked(file: string): boolean {
   const absolute = realpathSync(file);
   const repository = findRepository(dirname(absolute));
   return !!repository && listTrackedPaths(repository).includes(relative(repository.root, absolute));
+}
+
+/** Whether a checkout has a file, which can be outside the project's directory or behind a link. */
+export function isInCheckout({ directory, paths }: ProjectFiles, path: string): boolean {
+  if (paths.includes(path)) return true;
+  const file = resolve(directory, path);
+  if (isOutside(file)) return false;
+  const root = findRepository(realpathSync(directory))?.root;
+  const real = ignoreUnreadable(() => realpathSync(file));
+  if (root === undefined || real === undefined || !isWithin(root, real)) return false;
+  return !isLeftOut(root, relative(root, real)) && readSmallFile(real) !== undefined;
 }
 
 /** Whether a checkout can lack a file: it is ignored, the output of a tool, or in a submodule. */

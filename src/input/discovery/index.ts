@@ -104,7 +104,6 @@ export {
 export {
   isForOtherEnvironment,
   listTemplateUses,
-  mapNestedTree,
   type TemplateUse,
 } from './template-uses.ts';
 export { listUnreadFiles, rejectMalformed } from './unread.ts';
@@ -138,6 +137,7 @@ export { isAttachingType } from './links/attachments.ts';
 export { mayShareExports } from './links/dependencies.ts';
 export { isStated } from './links/precedence.ts';
 export type { ProjectFiles, ProjectImage, ProjectStack } from './model.ts';
+export { mapNestedTree } from './nested-tree.ts';
 export { findOtherImporters } from './other-importers.ts';
 export { readSmallFile } from './read-file.ts';
 export { isMigration, type MigrationHint, readSetupHints, type SetupHints } from './setup-hints.ts';

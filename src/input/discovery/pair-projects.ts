@@ -7,9 +7,9 @@ import { readTemplate } from './config-stacks.ts';
 import { deletesStack } from './deploy-commands.ts';
 import { findSurvey } from './environments/survey.ts';
 import type { Project, ProjectApp, ProjectChoice, ProjectFiles, ProjectStack } from './model.ts';
+import { mapNestedTree } from './nested-tree.ts';
 import { parseParameterFile } from './parameter-values.ts';
 import { isSameName, keepBest, namesEnvironment } from './path-words.ts';
-import { mapNestedTree } from './template-uses.ts';
 
 export interface ProjectVersion {
   readonly project: Project;

@@ -10,7 +10,6 @@ import { type CommandSettings, listCommandSettings } from './deploy/command-sett
 import { findUnreadDeployer } from './deploy/unread-deployments.ts';
 import { listDeployCommands, skipMergedParts } from './deploy-commands.ts';
 import { findSurvey } from './environments/survey.ts';
-import { listLocalChildren, NESTED_TYPE, tryParse } from './find-templates.ts';
 import type { ProjectFiles, ProjectStack } from './model.ts';
 import { isExample, matchParameterFiles } from './parameter-files.ts';
 import type { StackSettings } from './parameter-values.ts';
@@ -56,30 +55,6 @@ export function isForOtherEnvironment({ stack, settings }: TemplateUse, name: st
   return (
     !namesEnvironment(label, name) && splitWords(label).some((one) => rankEnvironment(one) >= 0)
   );
-}
-
-/** An included file need not be valid by itself, so it is not parsed. */
-const LOCATION = /\bLocation["']?\s*:\s*["']?([\w.][\w./-]*)/g;
-
-/** Maps the templates, and the files that they nest or include by a relative path at any depth, to the content of each parent. */
-export function mapNestedTree(
-  roots: readonly string[],
-  files: ProjectFiles,
-): ReadonlyMap<string, Template | undefined> {
-  const tree = new Map<string, Template | undefined>(roots.map((path) => [path, undefined]));
-  for (const path of tree.keys()) {
-    const text = files.read(path) ?? '';
-    for (const [, location = ''] of text.includes('AWS::Include') ? text.matchAll(LOCATION) : []) {
-      const file = posix.join(posix.dirname(path), location);
-      if (!tree.has(file) && files.paths.includes(file)) tree.set(file, undefined);
-    }
-    if (!NESTED_TYPE.test(text)) continue;
-    const { template } = tryParse(text, path);
-    tree.set(path, template);
-    for (const { file } of listLocalChildren(path, template))
-      if (!tree.has(file)) tree.set(file, undefined);
-  }
-  return tree;
 }
 
 function findUses(files: ProjectFiles): readonly TemplateUse[] {

@@ -9,6 +9,11 @@ import type { ProjectCommand } from './model.ts';
  * @param path - a word or an input of the command, or the end of one, such as what follows `file://`
  */
 export function listCommandPaths(command: ProjectCommand, path: string): readonly string[] {
+  return listAllCommandPaths(command, path).filter((one) => !/^\.\.(\/|$)/.test(one));
+}
+
+/** Also lists the paths that lead out of the project's directory. */
+export function listAllCommandPaths(command: ProjectCommand, path: string): readonly string[] {
   if (path.startsWith('/')) return [];
   const isComputed = path.startsWith(UNKNOWN);
   const rest = isComputed ? `.${path.slice(1)}` : path;
@@ -17,7 +22,7 @@ export function listCommandPaths(command: ProjectCommand, path: string): readonl
   const starts =
     isComputed && startsAtRoot(command, path) ? ['.'] : [...command.directories, ...guessed];
   const paths = starts.map((start) => posix.join(start, rest).replace(/(?<=.)\/$/, ''));
-  return [...new Set(paths)].filter((one) => !/^\.\.(\/|$)/.test(one));
+  return [...new Set(paths)];
 }
 
 function startsAtRoot({ words, origins, action }: ProjectCommand, path: string): boolean {

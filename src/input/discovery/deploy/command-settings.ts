@@ -1,7 +1,7 @@
 // Turns the commands that deploy one stack into its settings.
 
 import { posix } from 'node:path';
-import { getAtPath, isDotenvFile, type JsonObject, toObject } from '../../../base/common/index.ts';
+import { getAtPath, type JsonObject, toObject } from '../../../base/common/index.ts';
 import { UNKNOWN } from '../../images/index.ts';
 import type { CommandText } from '../commands/index.ts';
 import type { DeployCommand } from '../deploy-commands.ts';
@@ -16,7 +16,7 @@ import {
 import { findEnvironmentName, keepBest, rankEnvironment } from '../path-words.ts';
 import { markUnread, readOrMark } from '../unread.ts';
 import { hasUnknownOptions, listArguments } from './arguments.ts';
-import { listNamedPaths } from './named-files.ts';
+import { listPassedFiles } from './named-files.ts';
 import { findPassedOutputs, toStackKey } from './passed-outputs.ts';
 import { listSwitches, scoreServices } from './switches.ts';
 
@@ -199,12 +199,7 @@ function selectLiterals(
 }
 
 function readNamedFiles(step: DeployCommand, files: ProjectFiles) {
-  const paths = step.paths.flatMap(
-    (written) =>
-      listNamedPaths(step.command, written, files).find(
-        (path) => files.paths.includes(path) && !isDotenvFile(path),
-      ) ?? [],
-  );
+  const paths = listPassedFiles(step, files);
   const parsed = paths.map((path) => ({
     path,
     ...parseParameterFile(path, readOrMark(files, path)),

@@ -5,7 +5,8 @@ import { existsSync, resolve } from '../../../base/host/index.ts';
 import { listProjectCommands } from '../commands/index.ts';
 import { listLocalChildren } from '../find-templates.ts';
 import type { ProjectFiles } from '../model.ts';
-import { listTemplateUses, mapNestedTree } from '../template-uses.ts';
+import { mapNestedTree } from '../nested-tree.ts';
+import { listTemplateUses } from '../template-uses.ts';
 import type { CommandFault } from './command-faults.ts';
 import { isAbsent, isWritten, listNamedPaths, mayWrite } from './named-files.ts';
 

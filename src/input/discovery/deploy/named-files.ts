@@ -1,17 +1,18 @@
 // Finds the files that a command names, and decides whether one is missing.
 
 import { posix } from 'node:path';
-import { isMisspelling, memoize, memoizeWeakly } from '../../../base/common/index.ts';
+import { isDotenvFile, isMisspelling, memoize, memoizeWeakly } from '../../../base/common/index.ts';
 import { existsSync, isOutside, resolve } from '../../../base/host/index.ts';
 import { UNKNOWN } from '../../images/index.ts';
 import {
+  listAllCommandPaths,
   listCommandPaths,
   listProjectCommands,
   listReceived,
   type ProjectCommand,
   readCommandFile,
 } from '../commands/index.ts';
-import { isLeftOut } from '../files.ts';
+import { isInCheckout, isLeftOut } from '../files.ts';
 import type { ProjectFiles } from '../model.ts';
 
 export interface MissingFile {
@@ -34,15 +35,30 @@ export function listNamedPaths(
   command: ProjectCommand,
   written: string,
   files: ProjectFiles,
+  listPaths: typeof listCommandPaths = listCommandPaths,
 ): readonly string[] {
   const path = written.replace(/^fileb?:\/\//, '');
   if (path === '' || path.includes('://')) return [];
   // On Windows, npm runs scripts with cmd.exe, which keeps backslashes.
   const text = command.file.endsWith('package.json') ? readCommandFile(files, command.file) : '';
   const original = text.split(/file:\/\/|[\s"=]/).find((one) => one.replaceAll('\\', '') === path);
-  return listCommandPaths(command, (original ?? path).replace(/\\+/g, '/')).map((one) =>
+  return listPaths(command, (original ?? path).replace(/\\+/g, '/')).map((one) =>
     toListedPath(one, files),
   );
+}
+
+/** Lists the parameter files that a command passes, wherever they are in the repository. */
+export function listPassedFiles(
+  { command, paths }: { readonly command: ProjectCommand; readonly paths: readonly string[] },
+  files: ProjectFiles,
+): readonly string[] {
+  return paths.flatMap((written) => {
+    const named = listNamedPaths(command, written, files, listAllCommandPaths).filter(
+      (path) => !isDotenvFile(path),
+    );
+    const listed = named.find((path) => files.paths.includes(path));
+    return listed ?? named.find((path) => isInCheckout(files, path)) ?? [];
+  });
 }
 
 /** Returns the project's spelling of a path that this file system accepts. */

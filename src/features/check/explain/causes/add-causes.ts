@@ -94,7 +94,11 @@ export async function addCauses(
   check: Recheck,
 ): Promise<Outcome> {
   const { base, head, checks, request } = change;
-  const inputs = listChangedInputs(base, head, listNamedInputs(checks)).map(({ path }) => path);
+  // An undo must not write outside the project, or through a link that the change redirects.
+  const listed = new Set([...base.paths, ...head.paths]);
+  const inputs = listChangedInputs(base, head, listNamedInputs(checks))
+    .map(({ path }) => path)
+    .filter((path) => listed.has(path));
   const edits = await listUndoEdits(base, head, inputs);
   if (edits.length === 0) return { result, interrupted: false };
   const trials = createTrials(result, head.directory, check, checks[0]?.project.environment);
