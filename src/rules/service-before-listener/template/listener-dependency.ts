@@ -35,7 +35,7 @@ export const listenerDependencyRule: LintRule = {
         const resource = model.resources[group ?? ''];
         // A nested stack or a custom resource that returns a group may also have attached it.
         if (group === undefined || resource?.type !== TARGET_GROUP) return [];
-        const users = resources.filter((user) => usesGroup(user, group));
+        const users = resources.filter((user) => canAttach(user) && usesGroup(user, group));
         const listeners = filterByType(users, ...LISTENER_TYPES).map(
           (listener) => listener.logicalId,
         );
@@ -52,6 +52,10 @@ export const listenerDependencyRule: LintRule = {
       });
     }),
 };
+
+function canAttach({ type }: LintResource): boolean {
+  return LISTENER_TYPES.includes(type) || OPAQUE_TYPE.test(type);
+}
 
 function usesGroup(user: LintResource, group: string): boolean {
   const text = JSON.stringify(user.properties);

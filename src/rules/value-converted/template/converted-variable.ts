@@ -15,10 +15,11 @@ export const convertedVariableRule: LintRule = {
     if (template.format !== 'yaml' || template.warnings.length === 0) return [];
     const list = (path: Path): readonly Path[] =>
       toArray(getAtPath(template.body, path)).map((_, index) => [...path, index]);
+    const lines = template.text.split(/\r?\n/);
     return targets
       .flatMap(({ logicalId }) => list(toPropertyPath(logicalId, 'ContainerDefinitions')))
       .flatMap((container) => list([...container, 'Environment']))
-      .filter((variable) => isConverted(template, [...variable, 'Value']))
+      .filter((variable) => isConverted(template, lines, [...variable, 'Value']))
       .map((variable) => {
         const name = String(getAtPath(template.body, [...variable, 'Name']));
         return {
@@ -34,8 +35,8 @@ export const convertedVariableRule: LintRule = {
 /** Hexadecimal, octal, binary and sexagesimal numbers, and those with separators. */
 const NOTATION = /^Value["']?\s*:\s*([-+]?(0x[\da-fA-F_]+|0b?[\d_]+|\d+([_:]\d+)+))\s*([,}#]|$)/;
 
-function isConverted({ body, text, locate }: Template, path: Path): boolean {
+function isConverted({ body, locate }: Template, lines: readonly string[], path: Path): boolean {
   const { line, column } = locate(path);
-  const written = NOTATION.exec(text.split(/\r?\n/)[line - 1]?.slice(column - 1) ?? '')?.[1];
+  const written = NOTATION.exec(lines[line - 1]?.slice(column - 1) ?? '')?.[1];
   return written !== undefined && String(getAtPath(body, path)) !== written;
 }
