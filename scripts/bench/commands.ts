@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { ROOT } from '../../test/support/root.ts';
 import {
   type Cases,
   createDirectory,
@@ -24,6 +25,9 @@ import {
 } from './projects.ts';
 
 const BARE = 'node -e 0';
+const LIBRARY_CHECK = `require(${JSON.stringify(ROOT)}).check({}).then(({ result }) => {
+  process.exitCode = Number(result.verdict !== 'stable');
+})`;
 
 /** Compares the commands on the README's sample with a bare start of Node.js, and with cfn-lint. */
 export function measureCommands(runs = 15): void {
@@ -36,6 +40,7 @@ export function measureCommands(runs = 15): void {
   const commands: Cases = {
     deploy: () => deploy(cwd),
     check: () => measureCommand(toCli('check'), { cwd }),
+    'check, library': () => measureCommand([process.execPath, '-e', LIBRARY_CHECK], { cwd }),
   };
   const compare = measureInTurns('One service', runs, { ...references, ...commands });
   for (const other of Object.keys(references))
