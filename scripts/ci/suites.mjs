@@ -166,6 +166,7 @@ export const SUITES = {
     paths: [...ENGINE_PATHS, 'scripts/with-podman'],
     stages: [
       ['docker-20.10', 15, 'scripts/with-docker.sh --engine 20.10 npm run test:engines'],
+      ['docker-newest', 15, 'scripts/with-docker.sh --engine testing npm run test:engines'],
       ['podman', 15, 'scripts/with-podman.sh npm run test:engines'],
     ],
   },
