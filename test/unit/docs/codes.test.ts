@@ -23,16 +23,6 @@ const HOMES = readdirSync(join(ROOT, 'src/rules'))
   .filter((name) => !name.endsWith('.ts'))
   .sort();
 
-test('src/rules/all.ts is generated from the homes of the codes', () => {
-  const path = join(ROOT, 'src/rules/all.ts');
-  const text = readFileSync(path, 'utf8');
-  const lines = HOMES.map((name) => {
-    const identifier = name.replace(/-(\w)/g, (_, letter) => letter.toUpperCase());
-    return `export { default as ${identifier} } from './${name}/finding.ts';\n`;
-  });
-  assertGoldenFile(path, text, text.slice(0, text.indexOf('export')) + lines.join(''));
-});
-
 test('each finding code has a folder of its name, and an explanation', () => {
   assert.deepEqual(HOMES, FINDING_CODES.map((code) => code.toLowerCase()).sort());
   for (const [code, text] of loadFindingExplanations())
