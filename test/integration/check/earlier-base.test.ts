@@ -144,6 +144,29 @@ describe('check --only-new with an invalid base', () => {
     assert.deepEqual(result.introduced, ['SERVICE-REQUEST Other']);
   });
 
+  test('fails a repair of one of two faults, unless the other was deployed before', (t) => {
+    const faults = {
+      Logs: [7, 8].map((days) => ({
+        Type: 'AWS::Logs::LogGroup',
+        Properties: { RetentionInDays: days },
+      })),
+      Task: ['512', '4096'].map((Memory) => createServiceResources({ task: { Memory } }).Task),
+    };
+    const create = (...faulty: string[]) => ({
+      ...RETIRED,
+      ...Object.fromEntries(
+        Object.entries(faults).map(([id, versions]) => [id, versions[Number(faulty.includes(id))]]),
+      ),
+    });
+    const history = [create(), create('Logs', 'Task')];
+    for (const id of Object.keys(faults)) {
+      const { introduced } = checkChange(t, history, create(id));
+      assert.match(introduced.join(), new RegExp(`^\\S+ ${id}$`));
+    }
+    const { verdict, introduced } = checkChange(t, history, create());
+    assert.deepEqual([verdict, introduced], ['stable', []]);
+  });
+
   test('synthesizes the app of the ancestor', (t) => {
     const directory = createRepository(t, createApp("'id'"), createApp('undeclared'));
     git(directory, 'commit', '--quiet', '--all', '--message', 'Break the app');

@@ -108,9 +108,12 @@ async function suspectPendingLoss(
   const remains = ({ code, logicalId }: FindingResult): boolean =>
     created.result.diagnosis.some((one) => one.code === code && one.logicalId === logicalId);
   if (notes.every(remains)) return undefined;
-  const stillFails = result.diagnosis.some(
-    (one) => one.severity === 'error' && faulty.includes(findOwningStack(one, head)),
-  );
+  // An update that leaves the other fault alone does not show it.
+  const stillFails =
+    notes.some(remains) ||
+    result.diagnosis.some(
+      (one) => one.severity === 'error' && faulty.includes(findOwningStack(one, head)),
+    );
   if (stillFails) return { commits, confirm: (_, failed) => failed };
   for (const commit of commits) {
     const { stacks: before = [] } = (await openVersion(commit, change)) ?? {};
