@@ -14,6 +14,7 @@ import {
   resolve,
 } from '../../base/host/index.ts';
 import { applyProjectConfig, listConfiguredPaths } from './apply-config.ts';
+import { copyIgnoredIncludes } from './base-included-files.ts';
 import { type ConfigOptions, type ProjectConfig, readProjectConfig } from './config.ts';
 import { discoverProject } from './discover.ts';
 import { listAllDeployments } from './environments/select-stages.ts';
@@ -74,6 +75,10 @@ export function loadBaseProject(
     },
   };
   const discovered = discoverProject(files, environment === undefined ? {} : { environment });
+  for (const path of copyIgnoredIncludes(files, join(revision.root, revision.prefix), root)) {
+    const reason = `Git ignores the file, so ${revision.name} uses the work tree's, and a change to it is not checked`;
+    choices.push({ kind: 'template', subject: path, chosen: path, reason });
+  }
   const environments = listAllDeployments(discovered).map((one) => one.environment);
   // The change may be the one that repairs the configuration, or that adds the environment.
   const attempt = (read: () => ProjectConfig | undefined) => {

@@ -234,16 +234,23 @@ function findOriginal(
   return findOriginal(roots, `${path} ${words[0]}`, words.slice(1));
 }
 
+/** Returns where to write a path of the base, unless it exists or leads out of the base. */
+export function findFreeTarget(path: string, baseRoot: string): string | undefined {
+  const root = findRealPath(baseRoot);
+  if (root === undefined) return undefined;
+  const target = join(root, relative(baseRoot, path));
+  let parent = target;
+  while (isFree(parent)) parent = dirname(parent);
+  return parent !== target && isInside(root, findRealPath(parent) ?? '') ? target : undefined;
+}
+
 /**
  * Gives the base a copy of a package of the work tree. A workspace package is taken from the base.
  */
 export function copyPackage(own: string, copy: string, workTree: string, baseRoot: string): void {
   const [top, root, real] = [workTree, baseRoot, own].map(findRealPath);
-  if (!top || !root || !real) return;
-  const target = join(root, relative(baseRoot, copy));
-  let parent = target;
-  while (isFree(parent)) parent = dirname(parent);
-  if (parent === target || !isInside(root, findRealPath(parent) ?? '')) return;
+  const target = findFreeTarget(copy, baseRoot);
+  if (!top || !root || !real || !target) return;
   const inner = relative(top, real);
   const source = isInside(top, real) && !inner.includes('node_modules') ? join(root, inner) : real;
   if (isFree(source) || isInside(source, target)) return;

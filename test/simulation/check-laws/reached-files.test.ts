@@ -5,7 +5,7 @@ import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { writeFiles } from '../../integration/check/sample-project.ts';
-import { commitProject } from '../../integration/check/sample-repository.ts';
+import { commitProject, createRepository } from '../../integration/check/sample-repository.ts';
 import { createTempDir, overcastJson } from '../../support/command.ts';
 import { listSeeds } from '../../support/seeds.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
@@ -87,3 +87,20 @@ for (const seed of listSeeds(CASES.length * 2)) {
     assert.deepEqual(codes, [0, 6]);
   });
 }
+
+test('an included file that Git ignores does not hide the update', (t) => {
+  const create = (key, Description) => {
+    const { Resources } = USES['included file'].name('made/part.json');
+    const own = { ...createServiceResources(), ...Resources, Users: createTable(key) };
+    return { 'root.json': JSON.stringify({ Description, Resources: own }) };
+  };
+  const part = JSON.stringify(USES['included file'].write('id'));
+  const base = { ...create('id', 'Old'), 'made/part.json': part, '.gitignore': 'made\n' };
+  const codes = ['id', 'name'].map((key) => {
+    const directory = createRepository(t, base, create(key, 'New'));
+    const { code, result } = overcastJson(['check', '--base', 'HEAD', '--only-new'], directory);
+    assert.match(JSON.stringify(result.project.choices), /Git ignores the file/);
+    return code;
+  });
+  assert.deepEqual(codes, [0, 6]);
+});
