@@ -98,7 +98,7 @@ test('a failed read starts with the words by which saved evidence records it', (
   assert.match(error.describe('failed calls'), /^Cannot read /);
 });
 
-test('no rewording of a finding changes the lines and edits that it is connected with', () => {
+test('no rewording of a finding changes the lines and edits that it is connected with', async () => {
   const lines = ['sh: 1: serve.sh: not found', 'sh: 1: psql: not found'];
   const edits = ['serve.sh', 'psql'].map((word) => ({ before: word, after: '' }));
   const decide = (wording) => {
@@ -121,7 +121,7 @@ test('no rewording of a finding changes the lines and edits that it is connected
   };
   const words = fc.constantFrom('psql', 'serve.sh', '/app/other.sh', 'is', 'missing');
   const text = fc.array(words).map((parts) => parts.join(' '));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.record({ title: text, hint: text }), (wording) =>
       assert.deepEqual(decide(wording), {
         named: [true, false],

@@ -163,8 +163,26 @@ describe('check --only-new with an invalid base', () => {
       const { introduced } = checkChange(t, history, create(id));
       assert.match(introduced.join(), new RegExp(`^\\S+ ${id}$`));
     }
-    const { verdict, introduced } = checkChange(t, history, create());
-    assert.deepEqual([verdict, introduced], ['stable', []]);
+    for (const [versions, change] of [
+      [history, create()],
+      [[create(), create('Logs'), create('Logs', 'Task')], create('Logs')],
+    ]) {
+      const { code, introduced } = checkChange(t, versions, change);
+      assert.deepEqual([code, introduced], [0, []]);
+    }
+  });
+
+  test('passes the upgrade of one of two resources that AWS has retired since', (t) => {
+    const Properties = {
+      Engine: 'aurora-mysql',
+      EngineMode: 'serverless',
+      MasterUsername: 'app',
+      ManageMasterUserPassword: true,
+    };
+    const old = { ...RETIRED, Db: { Type: 'AWS::RDS::DBCluster', Properties } };
+    const change = { ...old, Function: createFunction('nodejs22.x') };
+    const { code, introduced } = checkChange(t, [createServiceResources(), old], change);
+    assert.deepEqual([code, introduced], [0, []]);
   });
 
   test('synthesizes the app of the ancestor', (t) => {

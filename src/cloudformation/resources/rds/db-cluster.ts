@@ -4,7 +4,13 @@ import type { DeletionProtection, ResourceDefinition, RuleViolation } from '../d
 import { validateDatabaseVersion } from '../engines/versions.ts';
 import { randomUppercase } from '../generic/random-values.ts';
 import { ANY_ARN, SECURITY_GROUP_ID } from '../generic/references.ts';
-import { PROTECTION_HINT, protectedBy, readNumber, rejectIf } from '../generic/rules.ts';
+import {
+  markRetired,
+  PROTECTION_HINT,
+  protectedBy,
+  readNumber,
+  rejectIf,
+} from '../generic/rules.ts';
 import { findDisputedClusterSettings } from './creation-rules.ts';
 import {
   checkNoDowngrade,
@@ -34,11 +40,13 @@ function validateCluster(properties: JsonObject): readonly RuleViolation[] {
   return [
     ...validateEngine(properties),
     ...validateNameAndCredentials(properties, 'DatabaseName'),
-    ...rejectIf(
-      mode === 'serverless',
-      'The engine mode serverless you requested is currently unavailable.',
-      ['EngineMode'],
-      'Replace EngineMode and ScalingConfiguration with ServerlessV2ScalingConfiguration, and add a db.serverless instance.',
+    ...markRetired(
+      rejectIf(
+        mode === 'serverless',
+        'The engine mode serverless you requested is currently unavailable.',
+        ['EngineMode'],
+        'Replace EngineMode and ScalingConfiguration with ServerlessV2ScalingConfiguration, and add a db.serverless instance.',
+      ),
     ),
     ...rejectIf(
       scaling !== undefined &&

@@ -108,18 +108,17 @@ async function suspectPendingLoss(
   const remains = ({ code, logicalId }: FindingResult): boolean =>
     created.result.diagnosis.some((one) => one.code === code && one.logicalId === logicalId);
   if (notes.every(remains)) return undefined;
-  // An update that leaves the other fault alone does not show it.
-  const stillFails =
-    notes.some(remains) ||
-    result.diagnosis.some(
-      (one) => one.severity === 'error' && faulty.includes(findOwningStack(one, head)),
-    );
+  const stillFails = result.diagnosis.some(
+    (one) => one.severity === 'error' && faulty.includes(findOwningStack(one, head)),
+  );
   if (stillFails) return { commits, confirm: (_, failed) => failed };
   for (const commit of commits) {
     const { stacks: before = [] } = (await openVersion(commit, change)) ?? {};
     if (editsData({ before, after: base.stacks })) return { commits, confirm: confirmLoss };
   }
-  return undefined;
+  // The update leaves the remaining fault alone. If that is older than the last commit, AWS may have accepted it.
+  if (!notes.some(remains)) return undefined;
+  return { commits: commits.slice(0, 1), confirm: (_, failed) => failed };
 }
 
 const confirmLoss: Doubt['confirm'] = ({ diagnosis }, failed) => {

@@ -2,7 +2,11 @@
 
 import { formatFault, listAwsWords } from '../../../../base/findings/index.ts';
 import { resolve } from '../../../../base/host/index.ts';
-import { type FindingResult, fromFindingResult, getFaults } from '../../../../output/result/index.ts';
+import {
+  type FindingResult,
+  fromFindingResult,
+  getFaults,
+} from '../../../../output/result/index.ts';
 import { type FileEdit, listWords } from './edits.ts';
 
 /** Returns undefined if no trial is left. */
