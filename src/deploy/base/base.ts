@@ -12,6 +12,7 @@ import {
   createAncestors,
   formatDownloadCommand,
   installBase,
+  listIncludeGaps,
   loadBaseProject,
   type ProjectFiles,
   type Revision,
@@ -110,6 +111,7 @@ export function openBase(
     },
     listGaps: async () => [
       ...listMissingFiles(revision, version),
+      ...listIncludeGaps(version.files, resolve(directory)),
       ...((await installation)?.gaps ?? []),
     ],
     findAncestors: (head) =>

@@ -28,11 +28,13 @@ export function findDecisiveGap(
   const hasTemplate = (submodule: string): boolean =>
     isWithin(submodule, resolve(template.file)) || readsFiles(template.text);
   const gap = gaps.find(
-    ({ remedy, submodule, isOfApp }) =>
+    ({ remedy, submodule, isOfApp, template: reader }) =>
       remedy !== undefined &&
-      (fromAssembly ||
-        (runsImages && !isOfApp) ||
-        (submodule !== undefined && hasTemplate(submodule))),
+      (reader === undefined
+        ? fromAssembly ||
+          (runsImages && !isOfApp) ||
+          (submodule !== undefined && hasTemplate(submodule))
+        : reader === resolve(template.file)),
   );
   return gap?.remedy === undefined
     ? undefined

@@ -8,6 +8,8 @@ export interface BaseGap {
   readonly isOfApp?: true;
   /** The directory in the work tree, if the part is a submodule. */
   readonly submodule?: string;
+  /** The file in the work tree, if only that template reads the part. */
+  readonly template?: string;
 }
 
 const TWO_ASSEMBLIES =

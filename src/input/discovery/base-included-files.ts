@@ -3,12 +3,27 @@
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { existsSync, isOutside, join } from '../../base/host/index.ts';
+import type { BaseGap } from './base-gap.ts';
 import { findSurvey } from './environments/survey.ts';
 import { isLeftOut } from './files.ts';
 import type { ProjectFiles } from './model.ts';
 import { listIncludedPaths } from './nested-tree.ts';
 import { readSmallFile } from './read-file.ts';
+import { DATA_FILE } from './scan-files.ts';
 import { findFreeTarget } from './work-tree-copy.ts';
+
+interface MissingInclude {
+  readonly template: string;
+  readonly path: string;
+}
+
+function listMissingIncludes(base: ProjectFiles): readonly MissingInclude[] {
+  return (findSurvey(base)?.templates ?? []).flatMap(({ path: template }) =>
+    listIncludedPaths(template, base.read(template) ?? '')
+      .filter((path) => DATA_FILE.test(path) && !existsSync(join(base.directory, path)))
+      .map((path) => ({ template, path })),
+  );
+}
 
 /**
  * @param project - The project's directory in the work tree
@@ -20,17 +35,27 @@ export function copyIgnoredIncludes(
   project: string,
   root: string,
 ): readonly string[] {
-  const templates = findSurvey(base)?.templates ?? [];
-  const included = templates.flatMap(({ path }) => listIncludedPaths(path, base.read(path) ?? ''));
   const copied: string[] = [];
-  for (const path of included) {
-    const [source, own] = [join(project, path), join(base.directory, path)];
-    if (existsSync(own) || isOutside(source) || !isLeftOut(project, path)) continue;
-    const target = findFreeTarget(own, root);
+  for (const { path } of listMissingIncludes(base)) {
+    const source = join(project, path);
+    if (isOutside(source) || ![project, base.directory].some((one) => isLeftOut(one, path)))
+      continue;
+    const target = findFreeTarget(join(base.directory, path), root);
     if (target === undefined || readSmallFile(source) === undefined) continue;
     mkdirSync(dirname(target), { recursive: true });
     copyFileSync(source, target);
     copied.push(path);
   }
   return copied;
+}
+
+/** Lists the ignored files that the work tree lacks too. The base was deployed with them. */
+export function listIncludeGaps(base: ProjectFiles, project: string): readonly BaseGap[] {
+  return listMissingIncludes(base)
+    .filter(({ path }) => isLeftOut(base.directory, path))
+    .map(({ template, path }) => ({
+      text: `The base includes ${path}, which Git ignores`,
+      remedy: `Create ${path} before the check.`,
+      template: join(project, template),
+    }));
 }

@@ -124,6 +124,7 @@ export async function loadBuildComparison() {
   return { compareBuilds: compareBuilds.bind(undefined, parse), listChangedSources };
 }
 export { EXAMPLE_FILE } from './app-hints.ts';
+export { listIncludeGaps } from './base-included-files.ts';
 export { findCommandWithout, findEarlierCommand, isListedBefore } from './deploy/stated-order.ts';
 export { findMentionedOrder, findPossibleDeployer } from './deploy/template-mentions.ts';
 export { findUpdatingScript, isComputedByDeployment } from './deploy-commands.ts';

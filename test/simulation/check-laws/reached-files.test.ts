@@ -103,4 +103,9 @@ test('an included file that Git ignores does not hide the update', (t) => {
     return code;
   });
   assert.deepEqual(codes, [0, 6]);
+  const run = (changes) =>
+    overcastJson(['check', '--base', 'HEAD', '--only-new'], createRepository(t, base, changes))
+      .code;
+  assert.equal(run({ ...create('name', 'New'), '.gitignore': '' }), 6);
+  assert.equal(run({ ...create('name', 'New'), 'made/part.json': null }), 5);
 });
