@@ -304,17 +304,17 @@ describe('the proof of a service whose network is in other stacks', () => {
   };
   const decide = (env_sg) => ({ env_sg, subnets: null, assign_public_ip: true });
 
-  for (const isRetired of [false, true])
+  for (const isRefused of [false, true])
     for (const hasRule of [false, true])
       for (const choice of ['join', 'omit'])
-        it(`admits only tasks that a rule names: ${choice}, rule ${hasRule}, retired neighbor ${isRetired}`, async (t) => {
-          const Net = toNetwork(isRetired ? { Old: toDatabase({ EngineMode: 'serverless' }) } : {});
+        it(`admits only tasks that a rule names: ${choice}, rule ${hasRule}, refused neighbor ${isRefused}`, async (t) => {
+          const Net = toNetwork(isRefused ? { Old: toDatabase({ ScalingConfiguration: {} }) } : {});
           const stacks = { Net, Api: toApi(take('Host')), ...(hasRule && { Rules }) };
           const { summary } = await translateStacks(t, stacks, decide(choice));
           const isBlocked = !hasRule || choice === 'omit';
           assert.equal(summary.includes('CONNECTION-BLOCKED'), isBlocked, summary);
           assert.equal(summary.includes('decide "join"'), choice === 'omit', summary);
-          assert.equal(summary.includes('cannot create Old of stack Net'), isRetired, summary);
+          assert.equal(summary.includes('cannot create Old of stack Net'), isRefused, summary);
           assert.doesNotMatch(summary, /routes of the tasks were not checked/);
         });
 

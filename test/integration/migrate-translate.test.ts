@@ -86,7 +86,7 @@ describe('migrate translate', () => {
   });
 
   // Source: the Amazon VPC User Guide. A security group drops what no rule allows.
-  it('keeps the network of a source with a retired database, and connects its variables', (t) => {
+  it('keeps the network of a source whose database cannot be created, and connects its variables', (t) => {
     const withDatabase = (properties: string) =>
       `${ISOLATED.replace('a1.eu-west-1.awsapprunner.com', '!GetAtt Data.Endpoint.Address').replace('SELF', 'DB_HOST')}
   Other: { Type: AWS::EC2::Subnet, Properties: { VpcId: !Ref Vpc, CidrBlock: 10.2.3.0/24, AvailabilityZone: !Select [1, !GetAZs ''] } }
@@ -98,7 +98,9 @@ describe('migrate translate', () => {
         source: withDatabase(properties),
         'decisions.yml': { ...ANSWERS, env_sg: 'omit', subnets: null },
       }).translate().stdout;
-    assert.match(translate(', EngineMode: serverless'), /TASK-CANNOT-REACH.*cannot create Data/s);
+    assert.match(translate(', ScalingConfiguration: {}'), /TASK-CANNOT-REACH.*cannot create Data/s);
+    // A source that exists can have what AWS has retired since.
+    assert.match(translate(', EngineMode: serverless'), /CONNECTION-BLOCKED/);
     assert.match(translate(''), /CONNECTION-BLOCKED/);
     for (const password of ['{{resolve:secretsmanager:db}}', `\${Password}`]) {
       const url = `!Sub 'postgres://shop:${password}@\${Data.Endpoint.Address}/shop'`;
