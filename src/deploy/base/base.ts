@@ -1,8 +1,16 @@
 // The one description of a base that is a Git revision. `check` and `deploy` both take it.
 
 import { mkdirSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import { memoize, type Note, UserError } from '../../base/common/index.ts';
-import { existsSync, isWithin, join, relative, resolve } from '../../base/host/index.ts';
+import {
+  existsSync,
+  isWithin,
+  join,
+  relative,
+  resolve,
+  toRealPath,
+} from '../../base/host/index.ts';
 import {
   type Ancestors,
   type BaseGap,
@@ -94,8 +102,9 @@ export function openBase(
     version,
     load: (environment, takesConfig = true) => load(environment, takesConfig, version),
     locate(path) {
-      if (!isWithin(revision.root, resolve(path))) return path;
-      const own = relative(revision.root, resolve(path));
+      const inner = toRepositoryPath(revision.root, resolve(path));
+      if (inner === undefined) return path;
+      const own = relative(revision.root, inner);
       const { directories } = version.moves;
       // An app that has moved to the root does not take all other files with it.
       const top = own === '' ? directories.find(({ now }) => now === '') : undefined;
@@ -126,6 +135,15 @@ export function openBase(
       }
     }),
   };
+}
+
+/** Follows only a link that leads into the repository, because the base has its own links inside. */
+function toRepositoryPath(root: string, path: string): string | undefined {
+  if (isWithin(root, path)) return path;
+  const parent = dirname(path) === path ? undefined : toRepositoryPath(root, dirname(path));
+  if (parent !== undefined) return join(parent, basename(path));
+  const real = toRealPath(path);
+  return isWithin(root, real) ? real : undefined;
 }
 
 async function install(

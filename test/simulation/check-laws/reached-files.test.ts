@@ -109,3 +109,24 @@ test('an included file that Git ignores does not hide the update', (t) => {
   assert.equal(run({ ...create('name', 'New'), '.gitignore': '' }), 6);
   assert.equal(run({ ...create('name', 'New'), 'made/part.json': null }), 5);
 });
+
+test('a project that is named through a link has its base', (t) => {
+  const create = (key) => ({
+    'root.json': JSON.stringify({
+      Resources: { ...createServiceResources(), Orders: createTable(key) },
+    }),
+  });
+  for (const [key, expected] of [
+    ['id', 0],
+    ['name', 6],
+  ]) {
+    const outside = createTempDir(t);
+    const link = join(outside, 'shop');
+    symlinkSync(createRepository(t, create('id'), create(key)), link, 'dir');
+    const codes = [
+      ['check', link],
+      ['deploy', join(link, 'root.json'), '--runtime', 'simulation'],
+    ].map((command) => overcastJson([...command, '--base', 'HEAD', '--only-new'], outside).code);
+    assert.deepEqual(codes, [expected, expected]);
+  }
+});
