@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { existsSync, isOutside, join } from '../../base/host/index.ts';
 import type { BaseGap } from './base-gap.ts';
 import { findSurvey } from './environments/survey.ts';
-import { isLeftOut } from './files.ts';
+import { isInCheckout, isLeftOut } from './files.ts';
 import type { ProjectFiles } from './model.ts';
 import { listIncludedPaths } from './nested-tree.ts';
 import { readSmallFile } from './read-file.ts';
@@ -49,13 +49,22 @@ export function copyIgnoredIncludes(
   return copied;
 }
 
-/** Lists the ignored files that the work tree lacks too. The base was deployed with them. */
+/** Lists the included files that no commit has, and that could not be copied. The base was deployed with them. */
 export function listIncludeGaps(base: ProjectFiles, project: string): readonly BaseGap[] {
-  return listMissingIncludes(base)
-    .filter(({ path }) => isLeftOut(base.directory, path))
-    .map(({ template, path }) => ({
-      text: `The base includes ${path}, which Git ignores`,
-      remedy: `Create ${path} before the check.`,
-      template: join(project, template),
-    }));
+  return listMissingIncludes(base).flatMap(({ template: reader, path }): BaseGap | [] => {
+    const template = join(project, reader);
+    const file = join(project, path);
+    if (
+      !isOutside(file) &&
+      existsSync(file) &&
+      !isInCheckout({ directory: project, paths: [] }, path)
+    ) {
+      const text = `The base includes ${path}, which is outside the repository`;
+      return { text, remedy: `Move ${path} into the repository.`, template };
+    }
+    const text = `The base includes ${path}, which Git ignores`;
+    return isLeftOut(base.directory, path)
+      ? { text, remedy: `Create ${path} before the check.`, template }
+      : [];
+  });
 }

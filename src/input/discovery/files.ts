@@ -92,7 +92,10 @@ export function isTracked(file: string): boolean {
 }
 
 /** Whether a checkout has a file, which can be outside the project's directory or behind a link. */
-export function isInCheckout({ directory, paths }: ProjectFiles, path: string): boolean {
+export function isInCheckout(
+  { directory, paths }: Pick<ProjectFiles, 'directory' | 'paths'>,
+  path: string,
+): boolean {
   if (paths.includes(path)) return true;
   const file = resolve(directory, path);
   if (isOutside(file)) return false;

@@ -2,7 +2,7 @@
 // Law: a change has the same exit code, however the project reaches the changed file.
 import assert from 'node:assert/strict';
 import { rmSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { test } from 'node:test';
 import { writeFiles } from '../../integration/check/sample-project.ts';
 import { commitProject, createRepository } from '../../integration/check/sample-repository.ts';
@@ -129,4 +129,23 @@ test('a project that is named through a link has its base', (t) => {
     ].map((command) => overcastJson([...command, '--base', 'HEAD', '--only-new'], outside).code);
     assert.deepEqual(codes, [expected, expected]);
   }
+});
+
+test('a stack that includes a file from outside the repository does not pass unchecked', (t) => {
+  const { name, write } = USES['included file'];
+  const create = (Description) => ({
+    'root.json': JSON.stringify({
+      Description,
+      Resources: { ...createServiceResources(), ...name('shared/part.json').Resources },
+    }),
+  });
+  const part = { 'part.json': JSON.stringify(write('id')) };
+  const codes = [false, true].map((isOutside) => {
+    const directory = writeFiles(createTempDir(t), create('Old'));
+    const folder = writeFiles(isOutside ? createTempDir(t) : join(directory, 'own'), part);
+    symlinkSync(relative(directory, folder), join(directory, 'shared'), 'dir');
+    writeFiles(commitProject(directory), create('New'));
+    return overcastJson(['check', '--base', 'HEAD', '--only-new'], directory).code;
+  });
+  assert.deepEqual(codes, [0, 5]);
 });

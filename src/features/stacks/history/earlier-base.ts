@@ -116,7 +116,7 @@ async function suspectPendingLoss(
     const { stacks: before = [] } = (await openVersion(commit, change)) ?? {};
     if (editsData({ before, after: base.stacks })) return { commits, confirm: confirmLoss };
   }
-  // The update leaves the remaining fault alone. If that is older than the last commit, AWS may have accepted it.
+  // A remaining fault counts only if the base's last change added it. AWS may have accepted an older one.
   if (!notes.some(remains)) return undefined;
   return { commits: commits.slice(0, 1), confirm: (_, failed) => failed };
 }
