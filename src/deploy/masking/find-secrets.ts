@@ -112,11 +112,11 @@ function parse(text: string, file: string): Template | undefined {
   }
 }
 
-function listNames({ text, template }: Input): readonly string[] {
+function listNames({ text, file, template }: Input): readonly string[] {
   if (!declaresNoEcho(text)) return [];
   const parsed = template ? listNoEchoNames(template) : [];
   const isComplete = template?.warnings.length === 0 && hasSoundDeclarations(template);
-  return isComplete ? parsed : [...parsed, ...guessNoEchoNames(text)];
+  return isComplete ? parsed : [...parsed, ...guessNoEchoNames(text, file)];
 }
 
 function findInInput({ text, file, template }: Input, all: readonly string[]): FileSecrets {

@@ -12,6 +12,9 @@ import { type FileSecrets, findAssignedSecrets, listLines, mergeSecrets } from '
 
 export const NO_ECHO = /no[-_]?echo(?!["']?\s*:\s*["']?false)/i;
 
+const EXACT_NO_ECHO = /\bNoEcho\\?["']?\s*:\s*\\?["']?true/i;
+const TEMPLATE_FILE = /\.(json|ya?ml|template)$/i;
+const TEMPLATE_TEXT = /^\s*["{]|(^|\n)(Parameters|Resources):/;
 const ATTRIBUTE =
   /^(Type|Default|Description|NoEcho|Allowed(Values|Pattern)|(Min|Max)(Length|Value)|ConstraintDescription)$/;
 const SECTION =
@@ -65,8 +68,10 @@ export function findDeclaredSecrets(template: Template, names: readonly string[]
 }
 
 /** Like `listNoEchoNames`, for a text that cannot be parsed. */
-export function guessNoEchoNames(text: string): readonly string[] {
-  return splitDeclarations(text).flatMap(({ name, part }) => (NO_ECHO.test(part) ? name : []));
+export function guessNoEchoNames(text: string, file: string): readonly string[] {
+  // A script or a log can hold a declaration, but it can also just use the word.
+  const mark = TEMPLATE_FILE.test(file) || TEMPLATE_TEXT.test(text) ? NO_ECHO : EXACT_NO_ECHO;
+  return splitDeclarations(text).flatMap(({ name, part }) => (mark.test(part) ? name : []));
 }
 
 /** Without a parser, a value cannot be traced to its parameter, so the whole section is secret. */

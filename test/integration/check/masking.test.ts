@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { findSecrets } from '../../../src/deploy/masking/find-secrets.ts';
 import { applyFix, check } from '../../../src/features/index.ts';
 import { overcast, overcastJson } from '../../support/command.ts';
 import { startLanguageServer } from '../../support/language-client.ts';
@@ -91,4 +92,27 @@ it('masks a value that a new parent passes to a NoEcho parameter, in the changes
   const { stdout } = overcast(['diff', 'web.yml', '--output', 'json'], createRepository(t, files));
   assert.match(stdout, /Licence\\":\\"\*{4}/);
   assert.doesNotMatch(stdout, new RegExp(MARK));
+});
+
+describe('a text that cannot be parsed', () => {
+  const listValues = (file: string, text: string) => {
+    const texts = new Map([[text, { file, template: undefined }]]);
+    return findSecrets({ texts, values: new Set() }, [['Image', 'example.com']]).values;
+  };
+  const declare = (line: string) => `  Image:\n    Type: String\n    ${line}\n  [`;
+
+  for (const file of ['notes.txt', 'deploy.sh', 'NOTES']) {
+    it(`makes a value secret only by a declaration, in ${file}`, () => {
+      assert.deepEqual(listValues(file, declare('This value needs no NoEcho.')), []);
+      assert.deepEqual(listValues(file, declare('NoEcho: true')), ['example.com']);
+    });
+  }
+
+  it('makes a value secret by a misspelled declaration, if it can be a template', () => {
+    const slip = declare('noecho true');
+    assert.deepEqual(listValues('web.yml', slip), ['example.com']);
+    assert.deepEqual(listValues('web.txt', `Parameters:\n${slip}`), ['example.com']);
+    assert.deepEqual(listValues('web.txt', `${slip}\nResources:`), ['example.com']);
+    assert.deepEqual(listValues('web.txt', `{\n${slip}`), ['example.com']);
+  });
 });
