@@ -38,7 +38,9 @@ export async function runInit(
 
 function describeResult({ file, isWritten, setup }: InitResult): readonly string[] {
   if (setup === undefined)
-    return [isWritten ? `Wrote ${file}` : 'The command was interrupted, and wrote nothing'];
+    return isWritten
+      ? [`Wrote ${file}. Read its comments, which name what was guessed, and then commit the file.`]
+      : ['The command was interrupted, and wrote nothing'];
   const { block, open, services, started, settings } = setup;
   const count = (kind: keyof typeof LABELS): number =>
     open.filter((one) => one.kind === kind).length;

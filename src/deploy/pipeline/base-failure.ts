@@ -134,6 +134,15 @@ export function buildBaseFailure(
   };
 }
 
+/** Restates the warning of `createBaseWarning` for a stack whose update has run after all. */
+export function describePartialUpdate(warning: FindingResult, target: string): FindingResult {
+  return {
+    ...warning,
+    title: `AWS rejects the base ${formatTarget(target)}, so the update was simulated without the rejected parts`,
+    hint: 'Correct the old error. Until then, AWS rejects every update of this stack.',
+  };
+}
+
 /** Says that a stack was created, because its base, or one that it needs, could not be deployed. */
 export function createBaseWarning(
   stackName: string,

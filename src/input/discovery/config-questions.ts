@@ -27,7 +27,8 @@ const QUESTIONS: readonly Question[] = [
   {
     list: ({ stack, found }) =>
       !found?.deployment && found?.template.body['Parameters'] !== undefined ? [stack.name] : [],
-    ask: (names) => `no deploy command was found for these stacks. Check "valuesFrom": ${names}.`,
+    ask: (names) =>
+      `no deploy command was found for ${names}. If a parameter file or a script has the values, name it under "valuesFrom".`,
   },
   {
     list: listDecisiveParameters,

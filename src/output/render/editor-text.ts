@@ -45,7 +45,7 @@ export function formatEditorVerdict(
   const verdict = isCollateral(stack)
     ? 'NOT STABLE: another stack fails'
     : toWords(formatCombinedVerdict(stack)).toUpperCase();
-  const time = describeOutcomeOnAws(stack);
+  const time = describeOutcomeOnAws(stack, result.diagnosis);
   const { stackName: name, environment } = stack;
   const place = environment && !name.includes(environment) ? ` in ${environment}` : '';
   const remarks = [`stack ${name}${place}`, ...listCaveats([stack], result)].join('; ');

@@ -12,13 +12,27 @@ import {
 import { listConstructNames } from './constructs.ts';
 import { formatMinuteRange, formatRoughMinutes, formatShortDuration } from './time-text.ts';
 
+/** Omits the risks that the simulation shows to stop only tasks, after the stack has completed. */
+export function listStackRisks(
+  { onAws }: StackResult,
+  findings: readonly FindingResult[],
+): readonly string[] {
+  return (onAws?.risks ?? []).filter((code) => {
+    const own = findings.filter((one) => one.code === code && one.severity === 'warning');
+    return own.length === 0 || own.some((one) => !one.stopsTasks || one.keepsFailing);
+  });
+}
+
 /** For example, `On AWS: completes in 4 to 7 min`. */
-export function describeOutcomeOnAws(stack: StackResult): string | undefined {
+export function describeOutcomeOnAws(
+  stack: StackResult,
+  findings: readonly FindingResult[],
+): string | undefined {
   const { onAws, operation, changes, failure } = stack;
   if (onAws === undefined || operation === null || changes === 0) return undefined;
   // A nested stack, or a service's next task, can fail although this operation does not.
   if (failure === null && ['failed', 'would-hang'].includes(stack.verdict)) return undefined;
-  const { verdict, status, minutes, risks, pauses = [] } = onAws;
+  const { verdict, status, minutes, pauses = [] } = onAws;
   // A prediction that shows no failure must not contradict the verdict.
   if (
     ['failed', 'would-hang'].includes(stack.verdict) &&
@@ -26,10 +40,12 @@ export function describeOutcomeOnAws(stack: StackResult): string | undefined {
   )
     return verdict === 'stable' ? explainLocalFailure(stack) : undefined;
   const time = formatMinuteRange(minutes);
+  const risks = listStackRisks(stack, findings);
   const outcomes: { readonly [V in Verdict]: string } = {
-    stable: risks
-      ? `may fail or hang (${risks.join(', ')}); otherwise takes ${time}`
-      : `completes in ${time}`,
+    stable:
+      risks.length > 0
+        ? `may fail or hang (${risks.join(', ')}); otherwise takes ${time}`
+        : `completes in ${time}`,
     failed: `fails after ${time} (${status})`,
     'would-hang': `${failure?.hang === 'likely' ? 'very likely ' : ''}hangs for up to ${formatRoughMinutes(minutes.high)}, then ${status}`,
     reverted: `reports ${status} after ${time}, although the service rolls back`,
@@ -78,9 +94,12 @@ export function summarizeOtherCourse(stack: StackResult): string[] {
 }
 
 /** Adds what takes most of the time to the outcome. */
-export function describePrediction(stack: StackResult): string | undefined {
+export function describePrediction(
+  stack: StackResult,
+  findings: readonly FindingResult[],
+): string | undefined {
   const { onAws, resources } = stack;
-  const outcome = describeOutcomeOnAws(stack);
+  const outcome = describeOutcomeOnAws(stack, findings);
   if (outcome === undefined || onAws?.verdict !== getCombinedVerdict(stack)) return outcome;
   if (onAws.minutes.high <= 1 || onAws.pauses) return outcome;
   const names = listConstructNames(resources);

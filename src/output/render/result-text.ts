@@ -105,7 +105,10 @@ function renderHeading(stack: StackResult, result: ResultDocument, options: Text
   const summary = [
     explainVerdict(stack, result),
     explainAwsDifference(stack, findings),
-    (page.omits.includes('slowest-resource') ? describeOutcomeOnAws : describePrediction)(stack),
+    (page.omits.includes('slowest-resource') ? describeOutcomeOnAws : describePrediction)(
+      stack,
+      result.diagnosis,
+    ),
     ...(page.verbose ? [describeExpressMode(stack), formatCriticalPath(stack)] : []),
   ];
   return [

@@ -236,7 +236,8 @@ export function explainVerdict(stack: StackResult, result: ResultDocument): stri
   switch (verdict) {
     case 'would-hang': {
       // The prediction states the timeout.
-      if (onAws?.verdict === verdict && describePrediction(stack) !== undefined) return undefined;
+      if (onAws?.verdict === verdict && describePrediction(stack, result.diagnosis) !== undefined)
+        return undefined;
       if (kind === 'aws' && !status?.endsWith('_IN_PROGRESS'))
         return "This deployment hung until CloudFormation's default timeout.";
       if (kind === 'docker' && onAws?.verdict === 'undetermined')

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { main } from '../../../src/cli/main.ts';
+import { describeMainReason } from '../../../src/output/render/check/main-reason.ts';
 import {
   formatBrief,
   renderCheck,
@@ -106,6 +107,38 @@ describe('the text of check', () => {
       /Also in b\.yml:9, c\.yml:9$.*Also in d\.yml:9: .*400 memory.*^FAILED {2}a, b, c, d /ms,
     );
     assert.doesNotMatch(text, /Request ID/);
+  });
+
+  test('does not say that a stack may fail if only its next task may', async (t) => {
+    const logs = '  Logs: { Type: AWS::Logs::LogGroup, Properties: { LogGroupName: web } }\n';
+    const options = '{ awslogs-group: web, awslogs-region: us-east-1, awslogs-stream-prefix: web }';
+    const web = SOUND.replace(
+      /^( +)Image: .*\n/m,
+      `$&$1LogConfiguration: { LogDriver: awslogs, Options: ${options} }\n`,
+    ).replace('Cluster: !ImportValue cluster', 'DesiredCount: 1');
+    const directory = createRepository(t, { 'web.yml': web + logs }, { 'web.yml': web });
+    const text = (await show(directory, ...PULL_REQUEST)).replaceAll('\n  ', ' ');
+    assert.match(text, /^On AWS: completes in .*the stack completes, but .*^SERVICE AT RISK/ms);
+  });
+
+  test('says why a check passes although its verdict is a failure', () => {
+    const result = { ...FAILING, failsLikeBase: true, diagnosis: [] };
+    assert.match(describeMainReason(result), /^The base fails in the same way/);
+  });
+
+  test('says that the update of an invalid stack was simulated', async (t) => {
+    const invalid = `${SOUND}  Queue: { Type: AWS::SQS::Queue, Properties: { QueueName: !Ref Gone } }\n`;
+    const directory = createRepository(
+      t,
+      { 'shared.yml': SHARED, 'a.yml': invalid },
+      { 'a.yml': invalid.replace('1.27', '1.28') },
+    );
+    const text = (await show(directory, ...PULL_REQUEST)).replace(/\n +/g, ' ');
+    assert.match(
+      text,
+      /warning\[BASE-FAILED\]: .* the update was simulated without the rejected parts/,
+    );
+    assert.doesNotMatch(text, /as a new stack/);
   });
 
   test('shrinks an old error to a line, and says whether the check passes', async (t) => {

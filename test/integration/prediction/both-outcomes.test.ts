@@ -12,7 +12,7 @@ for (const [after, isOpen] of [
     const scenario = write('scenario.yml', { images: { '*': { exits: { after, code: 1 } } } });
     const { verdict, stacks } = await deploy({ Resources: createServiceResources() }, { scenario });
     assert.equal(verdict, 'would-hang');
-    assert.equal(describeOutcomeOnAws(stacks[0]).includes('may also complete'), isOpen);
+    assert.equal(describeOutcomeOnAws(stacks[0], []).includes('may also complete'), isOpen);
   });
 }
 
@@ -21,11 +21,14 @@ test('only a failure of tasks that have started is put down to local timing', as
   const scenario = write('scenario.yml', { images: { '*': { exits: { after: '1s', code: 1 } } } });
   const [stack] = (await deploy({ Resources: createServiceResources() }, { scenario })).stacks;
   const describe = (stopCode: string) =>
-    describeOutcomeOnAws({
-      ...stack,
-      onAws: { ...stack.onAws, verdict: 'stable' },
-      services: stack.services.map((one) => ({ ...one, tasks: [{ ...one.tasks[0], stopCode }] })),
-    });
+    describeOutcomeOnAws(
+      {
+        ...stack,
+        onAws: { ...stack.onAws, verdict: 'stable' },
+        services: stack.services.map((one) => ({ ...one, tasks: [{ ...one.tasks[0], stopCode }] })),
+      },
+      [],
+    );
   assert.match(describe('EssentialContainerExited'), /local timing/);
   assert.match(describe('TaskFailedToStart'), /fails on AWS too, unless its tasks get/);
 });

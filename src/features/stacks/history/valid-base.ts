@@ -3,8 +3,10 @@
 import { basename } from 'node:path';
 import { identifyInStack } from '../../../base/findings/index.ts';
 import { listResourceEdits } from '../../../deploy/checks/update-cost/stack-edits.ts';
+import { annotateFindings } from '../../../deploy/documents/finding-list.ts';
 import {
   createAncestorWarning,
+  describePartialUpdate,
   failsOnAws,
   type InvalidBase,
   selectInheritedFaults,
@@ -82,7 +84,11 @@ function markMissingAncestor(attempt: Attempt, change: GroupChange): Attempt {
 }
 
 /** An old error is only a gap if the update has run without the rejected parts, and the change leaves those alone. */
-function markSimulated(attempt: Attempt, continued: Attempt, { base, head }: GroupChange): Attempt {
+function markSimulated(
+  attempt: Attempt,
+  continued: Attempt,
+  { base, head, target }: GroupChange,
+): Attempt {
   if (continued.invalid.length > 0) return attempt;
   const errors = attempt.outcome.result.diagnosis.filter(({ severity }) => severity === 'error');
   const simulated = head.filter((stack) => {
@@ -93,8 +99,15 @@ function markSimulated(attempt: Attempt, continued: Attempt, { base, head }: Gro
     );
   });
   const reason = 'AWS rejects both versions, so the update ran without the rejected parts';
+  const isSimulated = ({ code, stackName }: FindingResult): boolean =>
+    code === 'BASE-FAILED' &&
+    attempt.commit === undefined &&
+    simulated.some((one) => one.stackName === stackName);
+  const result = annotateFindings(attempt.outcome.result, (one) =>
+    isSimulated(one) ? describePartialUpdate(one, target) : one,
+  );
   return mark(
-    attempt,
+    { ...attempt, outcome: { ...attempt.outcome, result } },
     simulated,
     markUnchecked('base', reason, 'Correct the old error.', 'nothing'),
   );

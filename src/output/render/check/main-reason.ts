@@ -47,6 +47,7 @@ function describePass(result: ResultDocument): string {
   if (added.length > 0) return `Review ${countFindings(added, 'warning')}`;
   const accepted = result.diagnosis.filter((one) => one.accepted !== undefined);
   if (accepted.length > 0) return `${countFindings(accepted, 'finding')} accepted`;
+  if (result.failsLikeBase) return 'The base fails in the same way';
   const source = result.runtime.kind === 'simulation' ? ' in the simulation' : '';
   return `No ${result.base ? 'new ' : ''}failure${source}`;
 }

@@ -8,7 +8,7 @@ import {
   VERDICTS,
 } from '../../result/index.ts';
 import { createPaint } from '../paint.ts';
-import { describeOutcomeOnAws } from '../prediction-text.ts';
+import { describeOutcomeOnAws, listStackRisks } from '../prediction-text.ts';
 import type { TextOptions } from '../render-context.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { joinFirst, pluralize, sanitizeText, wrapText } from '../text.ts';
@@ -42,7 +42,9 @@ export function renderStackLines(result: ResultDocument, options: CheckOptions):
       explainVerdict(stack, result),
       causes.get(stack)?.length ? undefined : stack.failure?.reason,
       stack.failure?.then && `The rollback also failed: ${stack.failure.then}`,
-      getCombinedVerdict(stack) === 'undetermined' ? undefined : describeOutcomeOnAws(stack),
+      getCombinedVerdict(stack) === 'undetermined'
+        ? undefined
+        : describeOutcomeOnAws(stack, result.diagnosis),
     ].flatMap((text) => text || []);
   if (!needsTotals(result))
     return result.stacks.flatMap(explain).flatMap((text) => wrapText(text, 0, options.width, 2));
@@ -88,11 +90,13 @@ function isUpdateUnchecked({ operation }: StackResult, { base }: ResultDocument)
 /** Names the stacks that have a remark, and counts the others. */
 function listStable(stacks: readonly StackResult[], result: ResultDocument): string {
   const entries = stacks.map((stack) => {
-    const { stackName, operation, changes, onAws } = stack;
+    const { stackName, operation, changes } = stack;
     const remarks = [
       operation === 'UPDATE' && changes > 0 && pluralize(changes, 'change'),
       isUpdateUnchecked(stack, result) && 'update not checked',
-      onAws?.risks && changes > 0 && 'may fail or hang on AWS',
+      listStackRisks(stack, result.diagnosis).length > 0 &&
+        changes > 0 &&
+        'may fail or hang on AWS',
     ].filter(Boolean);
     return { stackName, suffix: remarks.length === 0 ? '' : ` (${remarks.join(', ')})` };
   });

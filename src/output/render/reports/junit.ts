@@ -164,7 +164,7 @@ function buildStackCase(
     areTolerated(mapCauses(result).get(stack) ?? [], getBlockingRules(result));
   if (type === 'stable' || result.failsLikeBase || isExcused())
     return { name, failure: result.failedOnWarnings ? failure : null, output };
-  const onAws = type === stack.verdict ? undefined : describePrediction(stack);
+  const onAws = type === stack.verdict ? undefined : describePrediction(stack, result.diagnosis);
   const message = sanitizeText(stack.failure?.reason ?? onAws ?? summary);
   return {
     name,

@@ -66,7 +66,7 @@ export function explainStack({ stack, findings }: StackOutline, result: ResultDo
   return [
     stack.verdict === 'undetermined' ? explainVerdict(stack, result) : undefined,
     explainAwsDifference(stack, findings),
-    describePrediction(stack),
+    describePrediction(stack, result.diagnosis),
   ].filter((line) => line !== undefined);
 }
 

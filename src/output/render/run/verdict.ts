@@ -41,7 +41,7 @@ export function renderRunVerdict(
     describeUpdates(roots),
     ...others.map((one) => `Stack ${one.stackName}: ${formatCombinedVerdict(one)}`),
     worst && !worst.forcedDeployments && explainVerdict(worst, result),
-    worst ? describeOutcomeOnAws(worst) : describeSuccessOnAws(roots, result),
+    worst ? describeOutcomeOnAws(worst, result.diagnosis) : describeSuccessOnAws(roots, result),
   ];
   const label =
     subject && !needsTotals(result)
