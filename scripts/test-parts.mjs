@@ -12,7 +12,6 @@ export const QUICK_PATHS = [
   'test/contract/',
   'test/integration/conformance/',
   'test/simulation/check-laws/',
-  'test/simulation/service-laws.test.ts',
   'test/compatibility/surface.test.ts',
   'test/stories/stories.test.ts',
 ];
