@@ -57,10 +57,10 @@ export async function selectRehearsedEnvironment(
       names.find((name) => namesEnvironment(name, wanted)));
   const asked =
     given && (find(given) ?? (await loadEnvironment(loaded, given, others)).project.environment);
+  // `check --init` makes production the default, because a check of one environment prefers it.
+  const preferred = [find(findDefaultName(files.directory, request.config)), project.environment];
   const chosen =
-    asked ??
-    find(findDefaultName(files.directory, request.config)) ??
-    [project.environment, ...names].find((name) => name && !namesEnvironment(name, 'production'));
+    asked ?? [...preferred, ...names].find((name) => name && !namesEnvironment(name, 'production'));
   return chosen === undefined || chosen === project.environment
     ? others
     : { ...others, rehearsedEnvironment: chosen };
