@@ -7,6 +7,7 @@ import {
   type ChecklistStatus,
   markUnchecked,
   markUpdateUntried,
+  type Need,
   NOT_REACHED,
   toStackSubject,
 } from './checklist.ts';
@@ -31,7 +32,7 @@ export function createStackReview(
     if (baseGap !== undefined) return baseGap;
     const verdict = getCombinedVerdict(stack);
     const isOld = causes.every(({ introduced }) => introduced === false);
-    const oldNeed = hidesChange(stack, result) ? 'waiver' : 'nothing';
+    const oldNeed = findOldFaultNeed(stack, result);
     if (verdict === 'undetermined') {
       // A start has an entry of its own.
       const open = causes.filter(({ code }) => code !== 'START-NOT-CHECKED');
@@ -66,13 +67,16 @@ export function createStackReview(
  * A simulated operation goes on past an old failure, and so shows the errors of the change. It does not
  * show whether a resource that it has not reached is replaced, or whether its tasks fail.
  */
-function hidesChange(stack: StackResult, { diagnosis, stacks }: ResultDocument): boolean {
+function findOldFaultNeed(stack: StackResult, { diagnosis, stacks }: ResultDocument): Need {
   const roots = stacks.filter(({ parent }) => parent === null);
   const isOpen = (one: FindingResult): boolean =>
     isNewFault(one) &&
     (isUpdateCost(one) || hasExcuse(one, 'not-reached')) &&
     findOwningStack(one, roots) === stack.stackName;
-  return stack.operation === null || (stack.failure !== null && diagnosis.some(isOpen));
+  // A waiver would also pass every later change that does such harm.
+  if ((stack.operation === null || stack.failure !== null) && diagnosis.some(isOpen))
+    return 'acceptance';
+  return stack.operation === null ? 'waiver' : 'nothing';
 }
 
 /** A run that created a stack in place of its update has recorded whether that is a gap. */

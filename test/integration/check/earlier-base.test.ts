@@ -2,7 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import * as fc from 'fast-check';
-import { createTempDir, listLastOperations, overcastJson } from '../../support/command.ts';
+import {
+  createTempDir,
+  listLastOperations,
+  overcast,
+  overcastJson,
+} from '../../support/command.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 import { writeFiles } from './sample-project.ts';
 import { check, createApp, createRepository, git } from './sample-repository.ts';
@@ -135,6 +140,31 @@ describe('check --only-new with an invalid base', () => {
       const warning = result.diagnosis.find(({ code }) => code === 'BASE-FAILED');
       assert.match(warning?.title ?? '', /compared with its ancestor [0-9a-f]{12}$/);
     }
+  });
+
+  test('offers no waiver for data that a change loses behind an old error', (t) => {
+    const create = (key: string) => ({ ...withTable(key), Queue: BROKEN.Queue });
+    const directory = createHistory(t, [withTable('id'), create('id')], create('sku'));
+    const { code, stdout } = overcast(['check', '--base', 'HEAD', '--only-new'], directory);
+    assert.equal(code, 5, stdout);
+    assert.match(stdout, /DATA-LOSS.*^accept:.*finding: NOT-CHECKED/ms);
+    assert.doesNotMatch(stdout, /waivers/);
+  });
+
+  test('does not let a waiver pass a repair whose deployed version is too old to find', (t) => {
+    const broken = [1, 2, 3, 4, 5, 6, 7].map((at) => ({ ...BROKEN, [`Topic${at}`]: TOPIC }));
+    const write = (version) => ({
+      ...toFiles(version),
+      'overcast-cfn.yml': 'waivers: { web: Old }',
+    });
+    const { code, acceptance } = checkChange(
+      t,
+      [withTable('id'), ...broken],
+      withTable('sku'),
+      write,
+    );
+    assert.deepEqual([code, acceptance?.offered.map((one) => one.finding)], [5, ['NOT-CHECKED']]);
+    assert.equal(checkChange(t, [withTable('id'), BROKEN], withTable('id'), write).code, 0);
   });
 
   test('fails a repair only for the fault that it adds', (t) => {

@@ -80,7 +80,7 @@ function markMissingAncestor(attempt: Attempt, change: GroupChange): Attempt {
     ? 'Run "git fetch --deepen=20" first. With actions/checkout, set fetch-depth: 20.'
     : 'Use the commit that is deployed as the base.';
   const created = head.filter(({ stackName }) => listNames(attempt.invalid).includes(stackName));
-  return mark(attempt, created, markUnchecked('base', NO_ANCESTOR, remedy, 'acceptance'));
+  return mark(attempt, created, markUnchecked('base', NO_ANCESTOR, remedy, 'repair'));
 }
 
 /** An old error is only a gap if the update has run without the rejected parts, and the change leaves those alone. */
