@@ -9,7 +9,7 @@ import {
   toObject,
   UserError,
 } from '../../base/common/index.ts';
-import { join } from '../../base/host/index.ts';
+import { existsSync, join } from '../../base/host/index.ts';
 import { findConfigFile } from './config.ts';
 import { listGuessedLinks, listQuestions } from './config-questions.ts';
 import { type Deployment, hoistShared } from './config-sharing.ts';
@@ -24,8 +24,8 @@ interface DiscoveredDeployments {
   readonly files: ProjectFiles;
 }
 
-const HEADER = `# yaml-language-server: $schema=./node_modules/overcast-cfn/data/configuration.schema.json
-# Read by "overcast-cfn check". Values stay in the files under "valuesFrom".
+const SCHEMA = './node_modules/overcast-cfn/data/configuration.schema.json';
+const HEADER = `# Read by "overcast-cfn check". Values stay in the files under "valuesFrom".
 # "stacks", "apps" and "images" replace discovery, so list new templates, apps and Dockerfiles here.
 `;
 
@@ -107,7 +107,10 @@ export function formatProjectConfig({
   const all = [project, ...environments.values()];
   const open = all.flatMap(({ choices }) => choices.flatMap(formatOpenChoice));
   const questions = listQuestions(all, files).map((text) => `# Confirm: ${toOneLine(text)}\n`);
-  return [HEADER + questions.join(''), ...blocks, ...new Set(open)].join('\n');
+  // An editor reports a missing schema as an error, and a global installation has no portable path.
+  const hasSchema = existsSync(join(files.directory, SCHEMA));
+  const schema = hasSchema ? `# yaml-language-server: $schema=${SCHEMA}\n` : '';
+  return [schema + HEADER + questions.join(''), ...blocks, ...new Set(open)].join('\n');
 }
 
 /** A list of words takes one line, and so does an entry of an environment that has only such a list. */

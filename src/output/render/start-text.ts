@@ -24,5 +24,5 @@ export function explainFailedStart(
   if (!hasStarts || !hasFailed || parent !== null || failure !== null) return undefined;
   return duration === null
     ? 'CloudFormation has nothing to update, but the next task of a service does not start.'
-    : 'The next task of a service does not start. An operation that waits for one fails.';
+    : 'The next task of a service does not start. A deployment that needs a new task fails.';
 }

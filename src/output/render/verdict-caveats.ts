@@ -96,7 +96,8 @@ export function summarizeConditions(
     const codes = own
       .filter((one) => one.severity === 'warning' && one.stopsTasks === kind)
       .flatMap(({ code }) => (risks.delete(code) ? code : []));
-    const effect = kind === 'running' ? 'its tasks fail' : 'its next task may not start';
+    const effect =
+      kind === 'running' ? 'running tasks fail' : "a service's next task may not start";
     return codes.length > 0 ? `the stack completes, but ${effect} (${codes.join(', ')})` : [];
   });
   const needed = steps.size === 1 ? 'a manual step' : 'manual steps';

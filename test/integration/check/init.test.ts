@@ -153,3 +153,18 @@ describe('the configuration that --init writes', () => {
     );
   });
 });
+
+test('check --init names the schema only if the project has installed it', (t) => {
+  const schema = 'node_modules/overcast-cfn/data/configuration.schema.json';
+  for (const isInstalled of [false, true]) {
+    const directory = writeFiles(createTempDir(t), {
+      'web.yml': WEB,
+      ...(isInstalled && { [schema]: '{}' }),
+    });
+    assert.equal(overcast(['check', '--init'], directory).code, 0);
+    assert.equal(
+      readFileSync(join(directory, 'overcast-cfn.yml'), 'utf8').includes(schema),
+      isInstalled,
+    );
+  }
+});

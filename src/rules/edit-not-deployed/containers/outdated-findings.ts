@@ -18,7 +18,7 @@ const REASONS: Readonly<Record<OutdatedService['changes'][number], string>> = {
   preStartTasks: 'its preStart task has changed',
   volumes: 'its data is in another volume',
   liveValues: 'this release withholds other values than the one that started it',
-  access: 'the change affects what a new task meets',
+  access: 'the change affects a resource that a new task uses',
   hasServers: 'it needs the AWS mock or a database that it lacks',
 };
 
