@@ -171,3 +171,16 @@ for (const [title, before, after, expected] of UPDATES) {
     }
   });
 }
+
+// An accepted error passes the check, so it must not make a loss beside it uncertain.
+for (const [title, before, after, expected] of UPDATES)
+  test(`${title}, also if another resource fails the update`, async (t) => {
+    const { deploy } = createStackFolder(t);
+    const Conditions = { Never: { 'Fn::Equals': ['a', 'b'] } };
+    await deploy({ Conditions, Resources: before }, { predict: false });
+    const Logs = { Type: 'AWS::Logs::LogGroup', Properties: { RetentionInDays: 8 } };
+    const { verdict, diagnosis } = await deploy({ Conditions, Resources: { ...after, Logs } });
+    assert.notEqual(verdict, 'stable');
+    const losses = diagnosis.filter(({ code }) => code === 'DATA-LOSS');
+    assert.match(losses.map(({ title, hint }) => `${title} ${hint}`).join('\n'), expected);
+  });

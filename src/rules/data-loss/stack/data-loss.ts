@@ -1,8 +1,13 @@
 import type { LogicalId } from '../../../base/common/index.ts';
 import { jsonEquals } from '../../../base/common/index.ts';
 import type { Finding } from '../../../base/findings/index.ts';
-import { computeChanges, type ResourceChange } from '../../../cloudformation/change-sets/index.ts';
+import {
+  computeChanges,
+  findReplacementCauses,
+  type ResourceChange,
+} from '../../../cloudformation/change-sets/index.ts';
 import { toDeployedStack } from '../../../cloudformation/engine/index.ts';
+import { getResourceDefinition } from '../../../cloudformation/resources/index.ts';
 import type { Registry } from '../../../cloudformation/schemas/index.ts';
 import {
   createCostWarning,
@@ -224,6 +229,16 @@ function classifyReplacement(
   );
   const always = known.filter(({ Target }) => Target.RequiresRecreation === 'Always');
   if (always.length > 0 && Replacement === 'True') return { isCertain: true, details: always };
+  if (after === undefined) {
+    // The handler has not run, or has been rolled back, but its rule for a replacement is known.
+    const old = before.model.resources[logicalId]?.properties ?? {};
+    const createOnly = getResourceDefinition(type).immutable?.(old, properties) ?? [];
+    const causes = findReplacementCauses({ createOnly }, old, properties);
+    const immutable = known.filter(
+      ({ Evaluation, Target }) => Evaluation === 'Static' && causes.includes(`/${Target.Name}`),
+    );
+    if (immutable.length > 0) return { isCertain: true, details: immutable };
+  }
   const isCertain = after !== undefined && known.length === possible.length;
   return { isCertain, details: possible };
 }
