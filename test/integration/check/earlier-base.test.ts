@@ -151,6 +151,16 @@ describe('check --only-new with an invalid base', () => {
     assert.doesNotMatch(stdout, /waivers/);
   });
 
+  test('does not blame the revert of a loss that an old error has kept from deploying', (t) => {
+    const create = (key: string) => ({ ...withTable(key), Queue: BROKEN.Queue });
+    const history = [withTable('id'), create('id'), create('sku')];
+    const run = (key: string) =>
+      overcast(['check', '--base', 'HEAD', '--only-new'], createHistory(t, history, create(key)));
+    const [revert, other] = [run('id'), run('code')];
+    assert(revert.code === 0 && !revert.stdout.includes('DATA-LOSS'), revert.stdout);
+    assert(other.code !== 0 && other.stdout.includes('DATA-LOSS'), other.stdout);
+  });
+
   test('does not let a waiver pass a repair whose deployed version is too old to find', (t) => {
     const broken = [1, 2, 3, 4, 5, 6, 7].map((at) => ({ ...BROKEN, [`Topic${at}`]: TOPIC }));
     const write = (version) => ({

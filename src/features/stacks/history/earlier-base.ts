@@ -33,7 +33,7 @@ import {
   replayCommits,
 } from './replay.ts';
 import { createRepairedStacks } from './uncreated-stacks.ts';
-import { isOnlyUnreadable, updateValidBase } from './valid-base.ts';
+import { isOnlyUnreadable, keepSimulated, updateValidBase } from './valid-base.ts';
 
 /** A reason to believe that an update to the base has failed, and that the result depends on it. */
 interface Doubt {
@@ -81,7 +81,7 @@ async function updateBlocked(attempt: Attempt, change: GroupChange): Promise<Out
   const { outcome } = attempt;
   const { result, interrupted } = outcome;
   const earlier = await updateIfInDoubt(attempt, [suspectRevert, suspectRollback], change);
-  if (earlier) return earlier;
+  if (earlier) return keepSimulated(earlier, attempt, change);
   if (!ancestors.isCut()) return (await createRepairedStacks(attempt, change)) ?? outcome;
   if (ancestors.listReverted(hasApp).length > 0) return outcome;
   const assumption = `The base ${target} is deployed. This shallow clone cannot show whether the change reverts an update that failed`;
@@ -148,8 +148,10 @@ async function suspectRollback(attempt: Attempt, change: GroupChange): Suspicion
     const doubt = await suspectPendingLoss(attempt, change);
     return doubt ?? (effect === 'findings' ? 'skipped' : undefined);
   }
-  // A fault that the base was deployed with can be older than its last update.
-  const hasOldFault = outcome.result.diagnosis.some(isBaseNote);
+  // A fault that the base was deployed with, or that AWS rejects, can be older than its last update.
+  const hasOldFault = outcome.result.diagnosis.some(
+    (one) => isBaseNote(one) || (one.severity === 'error' && one.introduced === false),
+  );
   const last =
     hasOldFault || commits.length === 1
       ? undefined

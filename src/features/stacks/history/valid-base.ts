@@ -78,39 +78,56 @@ function markMissingAncestor(attempt: Attempt, change: GroupChange): Attempt {
   if (isSearched && ancestors.isComplete(hasApp)) return attempt;
   const remedy = ancestors.isCut()
     ? 'Run "git fetch --deepen=20" first. With actions/checkout, set fetch-depth: 20.'
-    : 'Use the commit that is deployed as the base.';
+    : 'The check reads only five earlier versions within 100 commits. Pass the commit that is deployed to --base.';
   const created = head.filter(({ stackName }) => listNames(attempt.invalid).includes(stackName));
   return mark(attempt, created, markUnchecked('base', NO_ANCESTOR, remedy, 'repair'));
 }
 
-/** An old error is only a gap if the update has run without the rejected parts, and the change leaves those alone. */
-function markSimulated(
-  attempt: Attempt,
-  continued: Attempt,
-  { base, head, target }: GroupChange,
-): Attempt {
+const SIMULATED = markUnchecked(
+  'base',
+  'AWS rejects both versions, so the update ran without the rejected parts',
+  'Correct the old error.',
+  'nothing',
+);
+
+/** An old error is only a gap if the update has run without the rejected parts. */
+function markSimulated(attempt: Attempt, continued: Attempt, change: GroupChange): Attempt {
   if (continued.invalid.length > 0) return attempt;
-  const errors = attempt.outcome.result.diagnosis.filter(({ severity }) => severity === 'error');
-  const simulated = head.filter((stack) => {
+  const simulated = selectOnlyOld(attempt.outcome, change);
+  const wasCreated = ({ code, stackName }: FindingResult): boolean =>
+    code === 'BASE-FAILED' &&
+    attempt.commit === undefined &&
+    simulated.some((one) => one.stackName === stackName);
+  const result = annotateFindings(attempt.outcome.result, (one) =>
+    wasCreated(one) ? describePartialUpdate(one, change.target) : one,
+  );
+  return mark({ ...attempt, outcome: { ...attempt.outcome, result } }, simulated, SIMULATED);
+}
+
+/**
+ * The update without the rejected parts still counts if it showed only a cost that the deployed version does not have.
+ *
+ * @param earlier - The update from the deployed version
+ */
+export function keepSimulated(earlier: Outcome, attempt: Attempt, change: GroupChange): Outcome {
+  const faults = attempt.outcome.result.diagnosis.filter(isNewFault);
+  if (earlier.result.diagnosis.some(isNewFault) || !faults.every(isUpdateCost)) return earlier;
+  const simulated = selectOnlyOld(earlier, change).filter(({ stackName }) =>
+    attempt.base.stacks.some((one) => one.stackName === stackName && one.continuesPastErrors),
+  );
+  return mark({ ...attempt, outcome: earlier }, simulated, SIMULATED).outcome;
+}
+
+/** Selects the stacks that have only old errors, in resources that the change leaves alone. */
+function selectOnlyOld({ result }: Outcome, { base, head }: GroupChange): GroupChange['head'] {
+  const errors = result.diagnosis.filter(({ severity }) => severity === 'error');
+  return head.filter((stack) => {
     const own = errors.filter((one) => findOwningStack(one, head) === stack.stackName);
     const old = base.stacks.find(({ stackName }) => stackName === stack.stackName);
     return (
       old && own.length > 0 && !own.some((one) => isNewError(one) || editsRejected(one, old, stack))
     );
   });
-  const reason = 'AWS rejects both versions, so the update ran without the rejected parts';
-  const isSimulated = ({ code, stackName }: FindingResult): boolean =>
-    code === 'BASE-FAILED' &&
-    attempt.commit === undefined &&
-    simulated.some((one) => one.stackName === stackName);
-  const result = annotateFindings(attempt.outcome.result, (one) =>
-    isSimulated(one) ? describePartialUpdate(one, target) : one,
-  );
-  return mark(
-    { ...attempt, outcome: { ...attempt.outcome, result } },
-    simulated,
-    markUnchecked('base', reason, 'Correct the old error.', 'nothing'),
-  );
 }
 
 /** A rejected nested template is left out as a whole, with the values that its parent gives it. */
