@@ -134,25 +134,25 @@ const KINDS = [
     name: 'a start that fails only on the data',
     fault: (status: number) => ({ 'app/start': `! has row || ${fail(status)}` }),
     twin: (status: number) => ({ 'app/start': `! has other || ${fail(status)}` }),
-    expected: [[1, 3], 'CONTAINER-EXITED', /the row is in the way/],
+    expected: [3, 'CONTAINER-EXITED', /the row is in the way/],
   },
   {
     name: 'a job that fails only on the data',
     fault: (status: number) => ({ 'app/job': `. /site/tools; ! has row || ${fail(status)}` }),
     twin: (status: number) => ({ 'app/job': `. /site/tools; ! has other || ${fail(status)}` }),
-    expected: [[6], 'JOB-FAILED', /it succeeds in the base/],
+    expected: [6, 'JOB-FAILED', /it succeeds in the base/],
   },
   {
     name: 'a role that no longer allows what the test needs',
     fault: () => ({ 'web.yml': buildWeb('dynamodb:PutItem') }),
     twin: () => ({ 'web.yml': buildWeb('dynamodb:GetItem') }),
-    expected: [[7], 'AWS-CALL-DENIED', /dynamodb:GetItem/],
+    expected: [7, 'AWS-CALL-DENIED', /dynamodb:GetItem/],
   },
   {
     name: 'a denied call that only the data provokes',
     fault: () => ({ 'app/start': '! has row || item DeleteItem Key old || exit 1' }),
     twin: () => ({ 'app/start': 'item DeleteItem Key old || true' }),
-    expected: [[6], 'AWS-CALL-DENIED', /a trial task did not/],
+    expected: [6, 'AWS-CALL-DENIED', /a trial task did not/],
   },
   {
     name: 'a test that fails after an error at the start',
@@ -161,7 +161,7 @@ const KINDS = [
       'app/cgi-bin/read': '#!/bin/sh\nprintf "Status: 500 Failed\\r\\n\\r\\n"\n',
     }),
     twin: () => ({ 'app/start': 'echo "ERROR the migration was skipped"' }),
-    expected: [[7], 'TEST-FAILED', /before the test \| ERROR the migration was skipped/],
+    expected: [7, 'TEST-FAILED', /before the test \| ERROR the migration was skipped/],
   },
 ] as const;
 
@@ -206,7 +206,7 @@ describe('the rehearsal of check', { concurrency: 3 }, () => {
     const status = createChooser(seed).one([1, 3, 70]);
     test(`SEED=${seed}: ${name} blocks`, async (t) => {
       const { code, find, log } = await (await createProject(t, {}, fault(status))).check();
-      assert((expected[0] as readonly number[]).includes(code ?? 0), `Exit code ${code}\n${log}`);
+      assert.equal(code, expected[0], log);
       assert.match(JSON.stringify(find(expected[1]) ?? ''), expected[2], log);
     });
     test(`SEED=${seed}: the twin of ${name} passes`, async (t) => {
@@ -214,6 +214,13 @@ describe('the rehearsal of check', { concurrency: 3 }, () => {
       assert.deepEqual([code, result.test?.status], [0, 'passed'], log);
     });
   }
+
+  test('a start that fails only on the data does not hang with a circuit breaker', async (t) => {
+    const breaker = `DeploymentConfiguration: { DeploymentCircuitBreaker: { Enable: true, Rollback: true } },`;
+    const base = { 'web.yml': buildWeb().replace('DesiredCount: 1,', `$& ${breaker}`) };
+    const { code, find, log } = await (await createProject(t, base, KINDS[0].fault(1))).check();
+    assert.deepEqual([code, find('CONTAINER-EXITED')?.severity], [1, 'error'], log);
+  });
 
   for (const isGranted of [false, true])
     test(`a generated key at the start ${isGranted ? 'passes with' : 'blocks without'} its permission`, async (t) => {

@@ -10,6 +10,7 @@ import {
   type Verdict,
 } from '../result/index.ts';
 import { listConstructNames } from './constructs.ts';
+import { failsApartFromOperation } from './start-text.ts';
 import { formatMinuteRange, formatRoughMinutes, formatShortDuration } from './time-text.ts';
 
 /** Omits the risks that the simulation shows to stop only tasks, after the stack has completed. */
@@ -30,8 +31,7 @@ export function describeOutcomeOnAws(
 ): string | undefined {
   const { onAws, operation, changes, failure } = stack;
   if (onAws === undefined || operation === null || changes === 0) return undefined;
-  // A nested stack, or a service's next task, can fail although this operation does not.
-  if (failure === null && ['failed', 'would-hang'].includes(stack.verdict)) return undefined;
+  if (failsApartFromOperation(stack)) return undefined;
   const { verdict, status, minutes, pauses = [] } = onAws;
   // A prediction that shows no failure must not contradict the verdict.
   if (

@@ -14,15 +14,22 @@ export function countStarts({ project }: ResultDocument): string[] {
   return [ran === affected.length ? `${subject} and ran` : `${subject}, and ${ran || 'none'} ran`];
 }
 
+/** Whether the verdict comes from a nested stack or from a service's next task, and not from the stack's own operation. */
+export function failsApartFromOperation({ failure, verdict, onAws }: StackResult): boolean {
+  if (failure !== null) return false;
+  return verdict === 'reverted'
+    ? onAws?.verdict !== verdict
+    : verdict === 'failed' || verdict === 'would-hang';
+}
+
 /** Explains a verdict that comes from the start of a service, and not from the stack's operation. */
 export function explainFailedStart(
-  { parent, failure, verdict, duration }: StackResult,
+  stack: StackResult,
   { project, runtime }: ResultDocument,
 ): string | undefined {
   const hasStarts = project?.services !== undefined || (project && runtime.kind === 'docker');
-  const hasFailed = verdict === 'failed' || verdict === 'would-hang';
-  if (!hasStarts || !hasFailed || parent !== null || failure !== null) return undefined;
-  return duration === null
+  if (!hasStarts || stack.parent !== null || !failsApartFromOperation(stack)) return undefined;
+  return stack.duration === null
     ? 'CloudFormation has nothing to update, but the next task of a service does not start.'
     : 'The next task of a service does not start. A deployment that needs a new task fails.';
 }

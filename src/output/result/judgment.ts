@@ -85,10 +85,7 @@ export function judgeResult({
  *
  * @param otherwise - The verdict if the operation itself did not fail
  */
-export function markFailedStart(
-  stack: StackResult,
-  otherwise: 'failed' | 'would-hang',
-): StackResult {
+export function markFailedStart(stack: StackResult, otherwise: Verdict): StackResult {
   const { verdict, failure, onAws } = stack;
   if (verdict !== 'stable' && verdict !== 'undetermined') return stack;
   if (failure === null) return { ...stack, verdict: otherwise };

@@ -11,6 +11,7 @@ import { renderMarkdownReport, toBriefResult } from '../../../src/output/render/
 import type { ResultDocument } from '../../../src/output/result/index.ts';
 import { createTempDir } from '../../support/command.ts';
 import { setEnvironment } from '../../support/environment.ts';
+import { createExpressTemplate } from '../../support/express.ts';
 import { createSocketPath, toDockerHost } from '../../support/sockets.ts';
 import { createServiceResources } from '../../support/stack-folder.ts';
 import { startContainerDaemon } from '../../unit/runtime/docker/container-daemon.ts';
@@ -164,6 +165,46 @@ test('a task definition that crashes rolls the update back, with one finding', a
   assert.deepEqual([result.verdict, findings], ['failed', ['error CONTAINER-EXITED']], text);
   assert.equal(describeStack(result), 'UPDATE_ROLLBACK_COMPLETE 2');
 });
+
+const BREAKER = { DeploymentCircuitBreaker: { Enable: true, Rollback: true } };
+const createAppRunnerTemplate = (RuntimeEnvironmentVariables: object[]) => {
+  const SourceConfiguration = {
+    AuthenticationConfiguration: { AccessRoleArn: 'arn:aws:iam::000000000000:role/access' },
+    ImageRepository: {
+      ImageIdentifier: Image,
+      ImageRepositoryType: 'ECR',
+      ImageConfiguration: { RuntimeEnvironmentVariables },
+    },
+  };
+  const Web = { Type: 'AWS::AppRunner::Service', Properties: { SourceConfiguration } };
+  return JSON.stringify({ Resources: { Web } });
+};
+const SERVICE_KINDS: readonly [string, string, (variables: object[]) => string][] = [
+  ['a service', 'would-hang', (Environment) => createTemplate({ Environment })],
+  [
+    'a service with a circuit breaker',
+    'failed',
+    (Environment) => createTemplate({ Environment }, { DeploymentConfiguration: BREAKER }),
+  ],
+  [
+    'an Express service',
+    'failed',
+    (Environment) =>
+      JSON.stringify(createExpressTemplate({ PrimaryContainer: { Image, Environment } })),
+  ],
+  ['an App Runner service', 'reverted', createAppRunnerTemplate],
+];
+
+for (const [name, verdict, create] of SERVICE_KINDS)
+  test(`a crash of ${name} has one verdict, whether the code or the template causes it`, async (t) => {
+    const check = (change) => checkChange(t, { 'api.json': create([]) }, change);
+    const template = await check({ 'api.json': create([{ Name: 'MODE', Value: 'crash' }]) });
+    const code = await check({ 'api/app.txt': 'crash' });
+    for (const { result, text } of [template, code])
+      assert.deepEqual([result.verdict, result.failsLikeBase], [verdict, undefined], text);
+    assert.match(code.text, /CloudFormation has nothing to update/);
+    assert.doesNotMatch(template.text, /next task/);
+  });
 
 test('a healthy start replaces what the Dockerfile suggests', async (t) => {
   const change = { 'api/Dockerfile': 'FROM node:22\nCOPY app.txt .\n' };

@@ -53,7 +53,7 @@ export interface AffectedService {
   readonly isNew: boolean;
   /** A clause, such as `api/app.py changed`. */
   readonly reason: string;
-  readonly hasCircuitBreaker: boolean;
+  readonly failsAs: ServiceVersion['failsAs'];
   readonly containers: readonly ChangedContainer[];
   /** Whether anything but its images may have changed. */
   readonly changesSettings: boolean;
@@ -185,11 +185,11 @@ export async function listAffectedServices(
   addCallers(reasons, after);
   return {
     affected: services.flatMap(({ next, ...own }) => {
-      const { id: service, calls, hasCircuitBreaker } = next;
+      const { id: service, calls, failsAs } = next;
       const reason = reasons.get(formatServiceId(service));
       const changesSettings =
         own.changesSettings || calls.some((other) => reasons.has(formatServiceId(other)));
-      return reason ? { ...own, service, reason, hasCircuitBreaker, changesSettings } : [];
+      return reason ? { ...own, service, reason, failsAs, changesSettings } : [];
     }),
     unaffected: services
       .map(({ next }) => next.id)

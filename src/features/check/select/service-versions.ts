@@ -6,6 +6,7 @@ import {
   filterObjects,
   getAtPath,
   getMember,
+  isEcsServiceType,
   type JsonValue,
   type SourceSpan,
   toEnvironmentKey,
@@ -51,7 +52,8 @@ export interface ServiceVersion extends Pick<LinkedService, 'id' | 'calls' | 'ne
   readonly containers: readonly ContainerVersion[];
   /** Set if a pipeline deploys the containers. */
   readonly file?: PipelineDefinition;
-  readonly hasCircuitBreaker: boolean;
+  /** How a deployment ends on AWS if its tasks do not start. */
+  readonly failsAs: 'failed' | 'would-hang' | 'reverted';
   /** Whether its desired count is 0. */
   readonly isIdle: boolean;
   /** Whether two of its tasks cannot run on one machine. */
@@ -66,8 +68,6 @@ export interface ServiceVersions {
   /** If false, `after` can lack a part of the change. */
   readonly isComplete: boolean;
 }
-
-const CIRCUIT_BREAKER = ['DeploymentConfiguration', 'DeploymentCircuitBreaker', 'Enable'];
 
 /** Describes the services as if no resource failed, so that no fault hides one. */
 export async function describeServiceVersions(
@@ -104,12 +104,19 @@ function describeServices(world: World): readonly ServiceVersion[] {
       : listAppRunnerContainers(service);
     const definedIn = uses.find(({ type }) => type === 'AWS::ECS::TaskDefinition') ?? uses[0];
     const { properties } = service.stack.resources[service.logicalId] ?? {};
-    const hasCircuitBreaker = String(getAtPath(properties, CIRCUIT_BREAKER)) === 'true';
+    const failsAs = predictFailure(world, service);
     const task = { definitionText, definedIn: definedIn ?? id, containers };
     const isIdle = String(properties?.['DesiredCount']) === '0';
     const isFixed = hasFixedPorts(world, findStatedDefinition(world, service)?.arn);
-    return { id, calls, needs, uses, hasCircuitBreaker, isIdle, hasFixedPorts: isFixed, ...task };
+    return { id, calls, needs, uses, failsAs, isIdle, hasFixedPorts: isFixed, ...task };
   });
+}
+
+/** The ECS service is read instead of the template, because an Express service or a daemon implies a circuit breaker. */
+function predictFailure(world: World, service: LinkedService): ServiceVersion['failsAs'] {
+  if (!isEcsServiceType(service.stack.resources[service.logicalId]?.type)) return 'reverted';
+  const { circuitBreaker } = findActiveService(world, service)?.configuration ?? {};
+  return circuitBreaker?.enable ? 'failed' : 'would-hang';
 }
 
 /** A stack operation does not deploy a task definition file, so the account does not have it. */

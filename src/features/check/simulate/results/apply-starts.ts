@@ -12,6 +12,7 @@ import {
   type AreaCoverage,
   type FindingResult,
   findOwningStack,
+  getWorstVerdict,
   markFailedStart,
   type ResultDocument,
   type StackResult,
@@ -21,6 +22,7 @@ import {
   findAwaited,
   hasStarted,
   isProven,
+  judgeFailedStart,
   runsStockImage,
   type TriedService,
 } from '../starts/checked-service.ts';
@@ -48,15 +50,11 @@ export function applyStarts(
   const tried = services.flatMap((one) => one.tried ?? []);
   const replayed = tried.flatMap((one) => one.replayed ?? []);
   const markStack = (stack: StackResult): StackResult => {
-    const failed = tried.find(
+    const failed = tried.filter(
       (one) => one.start.service.stackName === stack.stackName && isProven(one),
     );
-    if (failed === undefined) return stack;
-    const endsEarly =
-      failed.occasion.kind !== 'change' ||
-      failed.start.failure?.kind === 'build' ||
-      failed.affected.hasCircuitBreaker;
-    return markFailedStart(stack, endsEarly ? 'failed' : 'would-hang');
+    if (failed.length === 0) return stack;
+    return markFailedStart(stack, getWorstVerdict(failed.map(judgeFailedStart)));
   };
   const { proof } = result;
   const open = tried.flatMap(({ start }) => start.assumptions ?? []);

@@ -1,4 +1,5 @@
 import { isGuess } from '../../../../base/common/index.ts';
+import type { Verdict } from '../../../../base/findings/index.ts';
 import type { ServiceId, ServiceStart } from '../../../../deploy/requests/index.ts';
 import type { FindingResult } from '../../../../output/result/index.ts';
 import type { AffectedService } from '../../select/affected-services.ts';
@@ -56,6 +57,14 @@ export function isProven(tried: TriedService): boolean {
     doubts.length === 0 &&
     findings.some(({ severity, restsOn = [] }) => severity === 'error' && !restsOn.some(isGuess))
   );
+}
+
+/** Returns the verdict that a failed start means for its stack on AWS. */
+export function judgeFailedStart({ occasion, affected, start }: TriedService): Verdict {
+  const isDeployed = occasion.kind === 'change' && start.failure?.kind !== 'build';
+  // App Runner has no version to which a new service could return.
+  const hasNoWayBack = affected.isNew && affected.failsAs === 'reverted';
+  return isDeployed && !hasNoWayBack ? affected.failsAs : 'failed';
 }
 
 /** Whether the base does not start either, so that the change is not to blame. */
