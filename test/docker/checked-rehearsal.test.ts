@@ -134,7 +134,11 @@ const KINDS = [
     name: 'a start that fails only on the data',
     fault: (status: number) => ({ 'app/start': `! has row || ${fail(status)}` }),
     twin: (status: number) => ({ 'app/start': `! has other || ${fail(status)}` }),
-    expected: [3, 'CONTAINER-EXITED', /the row is in the way/],
+    expected: [
+      3,
+      'CONTAINER-EXITED',
+      /"app\/start".*without the data of the base.*the row is in the way/,
+    ],
   },
   {
     name: 'a job that fails only on the data',

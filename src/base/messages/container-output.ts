@@ -214,7 +214,7 @@ export const CONTAINER_OUTPUT: readonly OutputMessage[] = [
   {
     pattern: anyOf(INVALID_CODE, SYMPTOMS['code-fault']),
     title: 'The program fails in its own code',
-    hint: 'Correct the code at that line, or the setting that it reads.',
+    hint: 'Correct the code that its output names, or the setting that it reads.',
   },
 ];
 

@@ -17,7 +17,7 @@ export function hasFailedTest({ test }: Pick<ResultDocument, 'test'>): boolean {
 /** The findings of a failed test are errors, which leave the verdict as it is. */
 export function addTestResult(
   result: ResultDocument,
-  ended: TestResult = skipTest('a stack did not deploy'),
+  ended: TestResult = skipTest('a deployment did not succeed'),
 ): ResultDocument {
   const caused = result.diagnosis.filter(
     (one) => ended.status !== 'skipped' && one.causedByTest && !one.restsOn?.some(isGuess),

@@ -1,6 +1,6 @@
 // Adds to a check what only its rehearsal has shown. The simulation and the starts report the rest.
 
-import { identifySubject, omitSuffixes, type Verdict } from '../../../base/findings/index.ts';
+import { identifySubject, omitSuffixes } from '../../../base/findings/index.ts';
 import { formatServiceId } from '../../../deploy/requests/index.ts';
 import {
   type FindingResult,
@@ -13,7 +13,7 @@ import {
 import type { FindingSource } from '../inspect/source.ts';
 import type { PartialResult } from '../open/unchecked.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
-import { judgeFailedStart } from '../simulate/starts/checked-service.ts';
+import { judgeFailedStack } from './failed-service.ts';
 import type { Rehearsal } from './run-rehearsal.ts';
 
 /** A task or a service has shown these, and not the files. */
@@ -101,19 +101,6 @@ export function markFailedStacks(
     result: { ...part.result, stacks: part.result.stacks.map(mark) },
   }));
   return { ...checked, parts };
-}
-
-/** A local deployment of only a new image is stopped when it fails, which says nothing about its end on AWS. */
-function judgeFailedStack(
-  { stackName, verdict, failure, forcedDeployments = [] }: StackResult,
-  { parts }: CheckedEnvironment,
-): Verdict {
-  const path = forcedDeployments.find((one) => one === failure?.logicalId);
-  const forced = parts
-    .flatMap(({ services = [] }) => services)
-    .find(({ service }) => formatServiceId(service) === `${stackName}/${path}`);
-  if (path !== undefined && forced?.tried) return judgeFailedStart(forced.tried);
-  return verdict === 'would-hang' || verdict === 'reverted' ? verdict : 'failed';
 }
 
 /** @param isRehearsed - Selects the environments of the rehearsal */

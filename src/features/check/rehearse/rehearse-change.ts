@@ -8,6 +8,7 @@ import { type ResultDocument, skipTest, type TestResult } from '../../../output/
 import { lacksRuntime } from '../../stacks/index.ts';
 import { type FindingSource, mapEnvironments, type SimulatedProject } from '../inspect/source.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
+import { explainCrash } from './failed-service.ts';
 import { planRehearsal, type RehearsalPlan } from './plan-rehearsal.ts';
 import { createRehearsalSource, markFailedStacks, selectFindings } from './rehearsal-findings.ts';
 import { type Rehearsal, rehearseBesideStarts, runRehearsal } from './run-rehearsal.ts';
@@ -100,7 +101,7 @@ async function startServices(project: SimulatedProject): Promise<SimulatedProjec
   return { ...mapEnvironments(project, (one) => started.get(one) ?? one), interrupted };
 }
 
-function judgeRehearsal(
+async function judgeRehearsal(
   project: SimulatedProject,
   { sources }: RehearsalPlan,
   rehearsal: Rehearsal,
@@ -108,7 +109,12 @@ function judgeRehearsal(
 ): Promise<JudgedProject> {
   const isRehearsed = (checked: CheckedEnvironment): boolean =>
     sources.some(({ groups }) => groups === checked.groups);
-  const findings = selectFindings(rehearsal, project.all.filter(isRehearsed));
+  const rehearsed = project.all.filter(isRehearsed);
+  const findings = await Promise.all(
+    selectFindings(rehearsal, rehearsed).map((one) =>
+      explainCrash(one, rehearsal.result, rehearsed),
+    ),
+  );
   return judge(
     mapEnvironments(project, (one) =>
       isRehearsed(one) ? markFailedStacks(one, rehearsal, findings) : one,
