@@ -202,7 +202,9 @@ for (const [name, verdict, create] of SERVICE_KINDS)
     const code = await check({ 'api/app.txt': 'crash' });
     for (const { result, text } of [template, code])
       assert.deepEqual([result.verdict, result.failsLikeBase], [verdict, undefined], text);
-    assert.match(code.text, /CloudFormation has nothing to update/);
+    for (const output of [code.text, renderMarkdownReport(code.result)])
+      for (const words of [/CloudFormation has nothing to update/, /Not updated/])
+        assert.match(output, words);
     assert.doesNotMatch(template.text, /next task/);
   });
 

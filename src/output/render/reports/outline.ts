@@ -10,6 +10,7 @@ import {
 } from '../../result/index.ts';
 import { getResourceName } from '../constructs.ts';
 import { describePrediction, explainAwsDifference } from '../prediction-text.ts';
+import { explainFailedStart } from '../start-text.ts';
 import { sanitizeText } from '../text.ts';
 import {
   describeTotals,
@@ -64,7 +65,9 @@ export function outlineTotals(result: ResultDocument): Totals | undefined {
 /** Returns the sentences that explain a stack's verdict and its prediction. */
 export function explainStack({ stack, findings }: StackOutline, result: ResultDocument): string[] {
   return [
-    stack.verdict === 'undetermined' ? explainVerdict(stack, result) : undefined,
+    stack.verdict === 'undetermined'
+      ? explainVerdict(stack, result)
+      : explainFailedStart(stack, result),
     explainAwsDifference(stack, findings),
     describePrediction(stack, result.diagnosis),
   ].filter((line) => line !== undefined);

@@ -5,6 +5,7 @@ import { formatSeverityCounts, groupBySeverity } from '../severities.ts';
 import { formatSourceLocation } from '../source-text.ts';
 import { sanitizeText } from '../text.ts';
 import { formatIsoDuration } from '../time-text.ts';
+import { describeUnchanged } from '../unchecked-changes.ts';
 import { listCaveats } from '../verdict-caveats.ts';
 import { describeFailedRemoval, formatRemarks, isRejected } from '../verdict-text.ts';
 
@@ -41,7 +42,7 @@ export function formatFindingLocation({ where }: FindingResult): string | undefi
 export function formatStackSummary(stack: StackResult, result: ResultDocument): string {
   const [errors, , notes] = groupBySeverity(listFindingsBySeverity(result, stack));
   return [
-    describeFailedRemoval(stack) ?? formatFinalStatus(stack),
+    describeFailedRemoval(stack) ?? formatFinalStatus(stack, result),
     formatSeverityCounts(errors) ?? [],
     listCaveats([stack], result),
     formatSeverityCounts(notes) ?? [],
@@ -51,12 +52,14 @@ export function formatStackSummary(stack: StackResult, result: ResultDocument): 
 }
 
 /** For example, `ROLLBACK_COMPLETE after 41.5 s`. */
-function formatFinalStatus(stack: StackResult): string {
-  const { status, duration, serviceDeployment } = stack;
+function formatFinalStatus(stack: StackResult, result: ResultDocument): string {
+  const { status, operation, duration, serviceDeployment } = stack;
   if (serviceDeployment !== undefined) return serviceDeployment.summary;
   if (status === null) {
     return isRejected(stack) ? 'Rejected; nothing was changed' : 'Static checks only';
   }
+  if (duration === null && operation === 'UPDATE')
+    return `${describeUnchanged({ ...result, stacks: [stack] })} (${status})`;
   return duration === null ? status : `${status} after ${formatIsoDuration(duration)}`;
 }
 
