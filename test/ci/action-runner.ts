@@ -17,7 +17,7 @@ interface Action {
 interface CacheStep {
   readonly id?: string;
   readonly if?: string;
-  readonly uses: 'actions/cache/restore@v6' | 'actions/cache/save@v6';
+  readonly uses: `actions/cache/${'restore' | 'save'}@${string}`;
   readonly with: { readonly path: string; readonly key: string };
 }
 
@@ -71,7 +71,7 @@ export function runAction(
     if (step.if?.split(' && ').every(holds) === false) continue;
     if ('uses' in step) {
       const entry = join(cache, evaluate(step.with.key));
-      const isSave = step.uses === 'actions/cache/save@v6';
+      const isSave = step.uses.startsWith('actions/cache/save@');
       if (!isSave && !existsSync(entry)) continue;
       for (const [index, path] of evaluate(step.with.path).split('\n').entries()) {
         const stored = join(entry, String(index));
