@@ -11,13 +11,15 @@ import {
   writeFileSync,
 } from 'node:fs';
 
-/** Inputs of every step. The lock file stands for the installed packages. */
+/** Inputs of every step. */
 const CONFIGURATION = [
   'package.json',
   'package-lock.json',
   'scripts/build.mjs',
   'tsconfig.json',
   'tsconfig.src.json',
+  // After a pull, the installed packages can be older than the lock file. Only npm writes this list of them.
+  ...['node_modules/.package-lock.json'].filter(existsSync),
 ];
 
 /** Rebuilds the outputs unless the inputs are unchanged since the last successful build. */

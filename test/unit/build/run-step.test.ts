@@ -14,7 +14,7 @@ await runStep('bundle', ['input'], ['output'], () => {
   process.stdout.write('built');
 });`;
 
-test('a build step runs again only after its input or the lock file changes', (t) => {
+test('a build step runs again only after its input, the lock file or the installed packages change', (t) => {
   const cwd = createTempDir(t);
   const write = (name: string, text: string) => writeFileSync(join(cwd, name), text);
   const build = () => execFileSync(process.execPath, ['scripts/build.mjs'], { cwd }).toString();
@@ -25,7 +25,8 @@ test('a build step runs again only after its input or the lock file changes', (t
     write(name, '{}');
   }
   assert.deepEqual([build(), build()], ['built', '']);
-  for (const name of changing) {
+  mkdirSync(join(cwd, 'node_modules'));
+  for (const name of [...changing, 'node_modules/.package-lock.json']) {
     write(name, '{ "changed": true }');
     assert.equal(build(), 'built', name);
   }
