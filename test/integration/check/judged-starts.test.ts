@@ -208,6 +208,21 @@ for (const [name, verdict, create] of SERVICE_KINDS)
     assert.doesNotMatch(template.text, /next task/);
   });
 
+test('a new App Runner service that crashes fails, because it has no version to return to', async (t) => {
+  const base = {
+    'api.json': JSON.stringify({ Resources: { News: { Type: 'AWS::SNS::Topic' } } }),
+    'overcast-cfn.yml': 'images: [{ image: api, dockerfile: api/Dockerfile }]',
+  };
+  for (const [app, verdict] of [
+    ['crash', 'failed'],
+    ['sound-2', 'stable'],
+  ]) {
+    const change = { 'api.json': createAppRunnerTemplate([]), 'api/app.txt': app };
+    const { result, text, started } = await checkChange(t, base, change);
+    assert.deepEqual([result.verdict, started], [verdict, [app]], text);
+  }
+});
+
 test('a healthy start replaces what the Dockerfile suggests', async (t) => {
   const change = { 'api/Dockerfile': 'FROM node:22\nCOPY app.txt .\n' };
   const updated = { ...change, 'api.json': createTemplate({ Cpu: 128 }) };
