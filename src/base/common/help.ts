@@ -22,9 +22,16 @@ export function askAboutName(name: string): Help {
   return { hint: `Did you mean "${name}"?`, ...(WORD.test(name) && { meant: name }) };
 }
 
-/** Joins advice with spaces. The first spelling counts. */
+/** Joins advice. The first spelling counts. */
 export function joinHelp(...parts: readonly (Hint | undefined)[]): Help {
   const all = parts.flatMap((part) => (part ? toHelp(part) : []));
-  const hint = all.map((one) => one.hint).join(' ');
+  const hint = all
+    .map((one, at) => (at === all.length - 1 ? one.hint : one.hint + selectSeparator(one)))
+    .join('');
   return toHelp({ hint, meant: all.find(({ meant }) => meant)?.meant });
+}
+
+/** Advice of several lines can end with a line that the user pastes. */
+function selectSeparator({ hint }: Help): string {
+  return hint.includes('\n') ? '\n' : ' ';
 }

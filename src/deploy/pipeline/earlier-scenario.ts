@@ -1,4 +1,4 @@
-import { type StackId, toEnvironmentKey } from '../../base/common/index.ts';
+import { joinHelp, type StackId, toEnvironmentKey } from '../../base/common/index.ts';
 import { getPolicy } from '../../base/findings/index.ts';
 import type { World } from '../../runtime/world/index.ts';
 import { flattenResults, type StackReport } from '../documents/result-document.ts';
@@ -21,7 +21,7 @@ export function markEarlierScenario(
     const keys = [...new Set(saved)].filter((key) => getPolicy(finding).scenario.includes(key));
     if (keys.length === 0) return finding;
     const note = `This run used the scenario of an earlier command (${keys.join(', ')}). To run without it, use another --state-dir.`;
-    return { ...finding, hint: finding.hint === undefined ? note : `${finding.hint} ${note}` };
+    return { ...finding, ...joinHelp(finding.hint, note) };
   });
   return { ...report, findings };
 }

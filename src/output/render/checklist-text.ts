@@ -1,5 +1,6 @@
 // Says what the checklist leaves unchecked, and what must precede the verdict in a headline.
 
+import { joinHelp } from '../../base/common/index.ts';
 import { hasTrait } from '../../base/findings/index.ts';
 import {
   findManualStep,
@@ -61,8 +62,8 @@ export function describeEntry(entry: UncheckedEntry, result: ResultDocument): st
   }[kind];
   if (waiver !== undefined) return sanitizeText(`${name} (${reason}; waived: ${waiver})`);
   if (!isBlockingEntry(entry, result)) return sanitizeText(`${name} (${reason})`);
-  const steps = [remedy, result.failedOnUnchecked && suggestWaiver(entry, result)];
-  return sanitizeText(`${name} (${reason}). ${steps.filter(Boolean).join(' ')}`);
+  const offer = result.failedOnUnchecked ? suggestWaiver(entry, result) : undefined;
+  return sanitizeText(`${name} (${reason}). ${joinHelp(remedy, offer).hint}`);
 }
 
 /** With a base, only a lasting obstacle for which no setting is known gets a waiver. */

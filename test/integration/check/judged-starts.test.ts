@@ -223,6 +223,13 @@ test('a new App Runner service that crashes fails, because it has no version to 
   }
 });
 
+test('the waiver of a start does not continue the entry that the user is to paste', async (t) => {
+  const base = { 'api.json': JSON.stringify({ Resources: { News: { Type: 'AWS::SNS::Topic' } } }) };
+  const change = { 'api.json': createAppRunnerTemplate([]), 'api/app.txt': 'crash' };
+  const { text } = await checkChange(t, base, change);
+  assert.match(text, /dockerfile: api\/Dockerfile }\n +To pass without checking it/);
+});
+
 test('a healthy start replaces what the Dockerfile suggests', async (t) => {
   const change = { 'api/Dockerfile': 'FROM node:22\nCOPY app.txt .\n' };
   const updated = { ...change, 'api.json': createTemplate({ Cpu: 128 }) };

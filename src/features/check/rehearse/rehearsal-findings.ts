@@ -1,5 +1,6 @@
 // Adds to a check what only its rehearsal has shown. The simulation and the starts report the rest.
 
+import { joinHelp } from '../../../base/common/index.ts';
 import { identifySubject, omitSuffixes } from '../../../base/findings/index.ts';
 import { formatServiceId } from '../../../deploy/requests/index.ts';
 import {
@@ -77,7 +78,7 @@ function describeObstacle(
       title: `The rehearsal did not get as far as its test: ${cause.title}`,
       where: cause.where,
       evidence: cause.evidence.map((one) => ({ ...one, at: null })),
-      hint: [cause.hint, isService && waiver].filter(Boolean).join(' '),
+      hint: joinHelp(cause.hint, isService ? waiver : undefined).hint,
     },
   ];
 }

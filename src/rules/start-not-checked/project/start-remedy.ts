@@ -1,5 +1,6 @@
 // Names the one option or entry with which an unchecked start gets further.
 
+import { joinHelp } from '../../../base/common/index.ts';
 import { getStartFailure } from '../../../deploy/requests/index.ts';
 import type { TriedService } from '../../../features/check/simulate/starts/checked-service.ts';
 import { showsProgramFault } from '../../../runtime/containers/index.ts';
@@ -23,12 +24,10 @@ export function suggestStartRemedy({ start, judgment, affected }: TriedService):
     local ??
     start.advice?.text ??
     (showsProgramFault(failure?.output ?? [], true) ? undefined : doubts[0]?.hint) ??
-    [
+    joinHelp(
       'Nothing that differs here explains the failure, so it can occur on AWS too.',
       findings.find(({ severity }) => severity === 'error')?.hint,
       `If AWS runs another image, pass it with --image ${container}=<image>.`,
-    ]
-      .filter(Boolean)
-      .join(' ')
+    ).hint
   );
 }

@@ -1,6 +1,6 @@
 // Says how to supply a missing parameter value in `overcast-cfn.yml`.
 
-import { isGuess } from '../../../../base/common/index.ts';
+import { isGuess, joinHelp } from '../../../../base/common/index.ts';
 import type { AccountAnnotator } from '../annotate.ts';
 
 export function describeSetting(stackName: string, parameters: readonly string[]): string {
@@ -22,5 +22,5 @@ export const addSettingLines: AccountAnnotator =
         ? []
         : describeSetting(name, [...new Set(own.map((one) => one.name))]);
     });
-    return lines.length === 0 ? finding : { ...finding, hint: [finding.hint, ...lines].join(' ') };
+    return lines.length === 0 ? finding : { ...finding, ...joinHelp(finding.hint, ...lines) };
   };
