@@ -1,8 +1,9 @@
 // Points from a failed start to the lines of the change. It never quotes them: they can hold secrets.
 
-import type { SourceSpan } from '../../../base/common/index.ts';
+import { joinHelp, type SourceSpan } from '../../../base/common/index.ts';
 import type { ChangedFile } from '../../../input/discovery/index.ts';
 import { type ChangedLines, listChangedLines } from '../../../input/template/index.ts';
+import type { FindingResult } from '../../../output/result/index.ts';
 import type { AffectedService, ChangedContainer } from '../select/affected-services.ts';
 import { findNamedFile, listFrames } from './output-frames.ts';
 
@@ -31,6 +32,31 @@ const VARIABLE = /\b[A-Z][A-Z\d_]{2,}\b/g;
 const QUOTED = /(?<=['"`])[\w@./:-]{4,100}(?=['"`])/g;
 /** Words of log formats, which say nothing about a cause. */
 const LOG_WORD = /^(ERROR|FATAL|WARN(ING)?|INFO|DEBUG|TRACE|CRITICAL|GET|POST|HTTP|UTC)$/;
+
+/** Moves a finding to the changed line, and starts its hint with the explanation of that line. */
+export function pointToChange(
+  finding: FindingResult,
+  { where, hint }: LocatedChange,
+): FindingResult {
+  const { locatedIn, ...unlocated } = finding;
+  return {
+    ...(where
+      ? { ...unlocated, ...nameFixedFiles(finding), where: { ...where, path: '' } }
+      : finding),
+    ...(hint && joinHelp(hint, finding.hint)),
+  };
+}
+
+/** A fix without a file changes the file of its finding, which a changed line replaces. */
+function nameFixedFiles({ where, fix, suggestedFix }: FindingResult): Partial<FindingResult> {
+  if (!where) return {};
+  return {
+    ...(fix && { fix: { ...fix, file: fix.file ?? where.file } }),
+    ...(suggestedFix && {
+      suggestedFix: { ...suggestedFix, file: suggestedFix.file ?? where.file },
+    }),
+  };
+}
 
 export async function locateChange(
   service: Pick<AffectedService, 'containers' | 'changesSettings'>,

@@ -10,7 +10,7 @@ import {
   type ResultDocument,
   type StackResult,
 } from '../../../output/result/index.ts';
-import { locateChange } from '../explain/locate-change.ts';
+import { locateChange, pointToChange } from '../explain/locate-change.ts';
 import type { CheckedEnvironment } from '../simulate/check-environment.ts';
 import { judgeFailedStart, type TriedService } from '../simulate/starts/checked-service.ts';
 
@@ -71,13 +71,6 @@ export async function explainCrash(
   const crashed = findCrashedContainer(members, tried);
   if (crashed === undefined) return finding;
   const failure = { container: crashed.name, output: crashed.logTail };
-  const { where, hint } = await locateChange(tried.affected, failure);
-  const { locatedIn, ...unlocated } = finding;
-  // A fix without a file changes the file of its finding.
-  const canMove = where && !finding.fix && !finding.suggestedFix;
-  return {
-    ...(canMove ? { ...unlocated, where: { ...where, path: '' } } : finding),
-    evidence: [STARTS_ALONE, ...finding.evidence],
-    ...(hint && (canMove || !where) && { hint: [hint, finding.hint].filter(Boolean).join(' ') }),
-  };
+  const located = pointToChange(finding, await locateChange(tried.affected, failure));
+  return { ...located, evidence: [STARTS_ALONE, ...finding.evidence] };
 }

@@ -16,7 +16,11 @@ import {
   type ServiceStart,
   type StartFailure,
 } from '../../../deploy/requests/index.ts';
-import { type LocatedChange, locateChange } from '../../../features/check/explain/locate-change.ts';
+import {
+  type LocatedChange,
+  locateChange,
+  pointToChange,
+} from '../../../features/check/explain/locate-change.ts';
 import {
   findAwaited,
   hasStarted,
@@ -80,30 +84,17 @@ async function locateStart(
       (one) =>
         ({ ...toFindingResult(one), severity: 'note', stackName: rename(one.stackName) }) as const,
     );
-  const findings = listFindings(tried).map(({ locatedIn, ...finding }) =>
-    maskNoEchoDeep({
-      ...finding,
-      stackName: rename(finding.stackName),
-      ...(locatedIn !== undefined && !change.where && { locatedIn: rename(locatedIn) }),
-      ...(change.where && { ...nameFixedFiles(finding), where: { ...change.where, path: '' } }),
-      ...(change.hint &&
-        judgment.kind !== 'stand-in' && {
-          hint: [change.hint, finding.hint].filter(Boolean).join(' '),
-        }),
-    }),
-  );
+  const { hint, ...place } = change;
+  const findings = listFindings(tried)
+    .map((finding) => pointToChange(finding, judgment.kind === 'stand-in' ? place : change))
+    .map((finding) =>
+      maskNoEchoDeep({
+        ...finding,
+        stackName: rename(finding.stackName),
+        ...(finding.locatedIn !== undefined && { locatedIn: rename(finding.locatedIn) }),
+      }),
+    );
   return [...findings, ...withheld];
-}
-
-/** A fix without a file changes the file of its finding, which a changed line replaces. */
-function nameFixedFiles({ where, fix, suggestedFix }: FindingResult): Partial<FindingResult> {
-  if (!where) return {};
-  return {
-    ...(fix && { fix: { ...fix, file: fix.file ?? where.file } }),
-    ...(suggestedFix && {
-      suggestedFix: { ...suggestedFix, file: suggestedFix.file ?? where.file },
-    }),
-  };
 }
 
 /** A base runs only for a failed job. For any other finding, it is not known whether the change is the cause. */
