@@ -31,6 +31,7 @@ const READS = [
 const EXCEPTIONS: Record<string, string> = {
   'rules/task-lacks/failure/preconditions.ts': 'merges duplicates',
   'analysis/evidence/cli-table.ts': 'the title of a table that the AWS CLI prints',
+  'base/common/help.ts': 'chooses between a space and a line break',
   'base/findings/texts.ts': "the catalog's kind of title",
   'cdk/violations.ts': 'adds a remark to a hint that names an option',
   'cli/lsp/code-actions.ts': 'drops duplicates',
