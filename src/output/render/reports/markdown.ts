@@ -11,10 +11,10 @@ import { sortFindings } from '../severities.ts';
 import { omitSimulatedIds } from '../simulated-ids.ts';
 import { describeSkippedStacks } from '../skipped-stacks.ts';
 import { formatCause, formatSourceLocation } from '../source-text.ts';
-import { abbreviateAssets, pluralize, sanitizeText } from '../text.ts';
+import { abbreviateAssets, pluralize } from '../text.ts';
 import { formatCombinedVerdict, toWords } from '../verdict-text.ts';
 import { type LabeledList, listAppendices, summarizeInputs, summarizeProof } from './inputs.ts';
-import { escapeMarkdown, toCodeBlock, toCodeSpan } from './markup.ts';
+import { escapeMarkdown, toCodeBlock, toCodeSpan, toListItemLines } from './markup.ts';
 import {
   createReasonFilter,
   explainStack,
@@ -66,7 +66,7 @@ export function renderMarkdownReport(document: ResultDocument): string {
   const appendices = listAppendices(result).map(({ title, items }) =>
     renderCollapsible(
       title,
-      items.map((text) => `- ${escapeMarkdown(sanitizeText(text))}`),
+      items.flatMap((text) => renderItem('-', text)),
     ),
   );
   const { sentences, block } = describeAcceptance(result);
@@ -103,10 +103,14 @@ function renderInputs(result: ResultDocument): string {
 
 function renderLabeled({ label, items }: LabeledList): string[] {
   const head = `- **${label}:**`;
-  const texts = items.map((text) => escapeMarkdown(sanitizeText(text)));
-  return texts.length === 1
-    ? [`${head} ${texts[0]}`]
-    : [head, ...texts.map((text) => `  - ${text}`)];
+  return items.length === 1
+    ? items.flatMap((text) => renderItem(head, text))
+    : [head, ...items.flatMap((text) => renderItem('-', text)).map((line) => `  ${line}`)];
+}
+
+function renderItem(lead: string, text: string): string[] {
+  const [first = '', ...more] = toListItemLines(text);
+  return [`${lead} ${first}`, ...more.map((line) => `  ${line}`)];
 }
 
 function renderProof(result: ResultDocument): readonly string[] {
@@ -127,7 +131,7 @@ function renderStack(
 ): string {
   const { stack, findings } = outline;
   const name = escapeMarkdown(stack.stackName);
-  const hasWarnings = findings.some(({ severity }) => severity === 'warning');
+  const hasWarnings = findings.some(({ severity }) => severity !== 'note');
   const resources = renderResources(outline, filterReason);
   const reason = filterReason(findStackReason(stack));
   const isHeadline = outlineTotals(result) === undefined;
@@ -177,7 +181,7 @@ export function renderFinding(finding: FindingResult): string {
   const evidence = selectEvidence(finding).map((text) => toCodeSpan(abbreviateAssets(text)));
   const lines = [
     `${SEVERITY_MARKS[finding.severity]} **${escapeMarkdown(formatFindingTitle(finding))}** ${toCodeSpan(finding.code)}`,
-    ...(hint === undefined ? [] : [`→ ${escapeMarkdown(abbreviateAssets(hint))}`]),
+    ...(hint === undefined ? [] : [renderItem('→', abbreviateAssets(hint)).join('\n')]),
     ...(location === undefined ? [] : [`${toCodeSpan(location)}${inside}`]),
     ...(appSource === undefined
       ? []

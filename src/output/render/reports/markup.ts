@@ -1,3 +1,8 @@
+import { sanitizeText } from '../text.ts';
+
+/** A command or a line of YAML does not start with a capitalized word. */
+const CODE_LINES = /((?:\n(?![A-Z][a-z]*,? )[^\n]*)+)/;
+
 /** Escapes text for XML or HTML, dropping characters that XML does not allow. */
 export function escapeMarkup(text: string): string {
   return text
@@ -11,6 +16,19 @@ export function escapeMarkup(text: string): string {
 /** Also collapses the text to a single line. */
 export function escapeMarkdown(text: string): string {
   return text.replace(/\s+/g, ' ').replace(/[\\`*_[\]<>|#~$]|&(?=#?\w+;)/g, '\\$&');
+}
+
+/** Returns the lines of a list item. After the first line, commands and settings go into code blocks, so that a user can paste them. */
+export function toListItemLines(text: string): string[] {
+  return sanitizeText(text)
+    .trim()
+    .split(CODE_LINES)
+    .flatMap((part, at) => {
+      if (part.trim() === '') return [];
+      return at % 2 === 0
+        ? escapeMarkdown(part.trim())
+        : toCodeBlock(part.slice(1).split('\n'), 'text');
+    });
 }
 
 export function toCodeSpan(text: string): string {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import * as fc from 'fast-check';
 import { REPORTS, renderGithubAnnotations } from '../../../../src/output/render/index.ts';
 import type { FindingResult, ResultDocument } from '../../../../src/output/result/index.ts';
 import { FAILING, STABLE } from './documents.ts';
@@ -143,6 +144,37 @@ test('markdown: shows the verdict and findings with location and hint, and escap
     /\*\*R&D \\&lt;b\\&gt; \\&\\#60;\*\*/,
   );
   assert.match(REPORTS.markdown(STABLE), /^# ✅ demo: stable\n/);
+});
+
+test('markdown: the lines to paste stay whole, in a block that their text cannot leave', async () => {
+  const line = fc.stringMatching(/^ {0,4}[a-z#`<*-][ -~]{0,20}[!-~]$/);
+  const property = fc.property(fc.array(line, { minLength: 1, maxLength: 4 }), (pasted) => {
+    const hint = ['Add this:', ...pasted, 'Then run it again.'].join('\n');
+    const text = REPORTS.markdown({
+      ...FAILING,
+      diagnosis: [{ ...ODD, hint }],
+      base: { ...FAILING.base, target: 'main', unreproduced: [hint] },
+    });
+    for (const indent of ['  ', '> {3,5}']) {
+      const block = new RegExp(
+        `Add this:\\n(${indent})(\`{3,})text\\n(.*?)\\n\\1\\2\\n\\1Then`,
+        's',
+      );
+      const [, prefix = '', fence = '', body = ''] = block.exec(text) ?? [];
+      assert.deepEqual(
+        body.split('\n'),
+        pasted.map((one) => prefix + one),
+        text,
+      );
+      assert.ok(!body.includes(fence), text);
+    }
+  });
+  await fc.assert(property, { seed: 1 });
+});
+
+test('markdown: a stable stack with an error has no green mark', () => {
+  const error = { ...ODD, severity: 'error', stackName: 'demo' } as const;
+  assert.match(REPORTS.markdown({ ...STABLE, diagnosis: [error] }), /^# ⚠️ demo: stable\n/);
 });
 
 test('html: is a single page that escapes all external text', () => {
