@@ -18,9 +18,9 @@ const CONFIGURATION = [
   'scripts/build.mjs',
   'tsconfig.json',
   'tsconfig.src.json',
-  // After a pull, the installed packages can be older than the lock file. Only npm writes this list of them.
-  ...['node_modules/.package-lock.json'].filter(existsSync),
 ];
+/** After a pull, the installed packages can be older than the lock file. Only npm writes this list of them. */
+const INSTALLED = 'node_modules/.package-lock.json';
 
 /** Rebuilds the outputs unless the inputs are unchanged since the last successful build. */
 export async function runStep(name, inputs, outputs, build) {
@@ -36,7 +36,8 @@ export async function runStep(name, inputs, outputs, build) {
 /** Returns a digest of the configuration and of the files under the paths. */
 function hashInputs(inputs) {
   const hash = createHash('sha256');
-  for (const file of [...CONFIGURATION, ...inputs].flatMap(listFiles)) {
+  const installed = existsSync(INSTALLED) ? [INSTALLED] : [];
+  for (const file of [...CONFIGURATION, ...installed, ...inputs].flatMap(listFiles)) {
     hash.update(file).update(readFileSync(file));
   }
   return hash.digest('hex');

@@ -9,6 +9,7 @@ import { ROOT } from '../../support/root.ts';
 
 const BUILD = `import { writeFileSync } from 'node:fs';
 import { runStep } from '${pathToFileURL(join(ROOT, 'scripts/build/run-step.mjs'))}';
+process.chdir(import.meta.dirname + '/..');
 await runStep('bundle', ['input'], ['output'], () => {
   writeFileSync('output', '');
   process.stdout.write('built');
@@ -30,4 +31,6 @@ test('a build step runs again only after its input, the lock file or the install
     write(name, '{ "changed": true }');
     assert.equal(build(), 'built', name);
   }
+  const elsewhere = execFileSync(process.execPath, ['build.mjs'], { cwd: join(cwd, 'scripts') });
+  assert.equal(elsewhere.toString(), '');
 });
